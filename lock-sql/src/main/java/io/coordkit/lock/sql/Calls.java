@@ -1,6 +1,7 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.CallTimeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,7 @@ final class Calls implements AutoCloseable {
 
     private final String place;
     private final ThreadPoolExecutor threads;
+    private final CallTimeouts timeouts = new CallTimeouts(Connections.ANSWER_TIMEOUT);
 
     /**
      * @param count how many calls run at the same time
@@ -50,7 +52,7 @@ final class Calls implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             answer.completeExceptionally(new BackendUnreachableException(place + " is closed", e));
         }
-        return answer.orTimeout(Connections.ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return timeouts.limit(answer)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(failure instanceof TimeoutException ? noAnswer() : failure));
     }

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
-import org.jdbi.v3.core.statement.Update;
 
 /**
  * The statements for the lock table, as MySQL, MariaDB and H2 understand them. Each lock that was ever used has a row.
@@ -27,7 +27,7 @@ import org.jdbi.v3.core.statement.Update;
  *
  * <p>Waiters poll, so a client that releases a lock and requests it again at once would always be faster than they are.
  * Therefore a waiter can {@link #reserve} the lock: for a short time, the client that had it last does not get it
- * again. Immutable.
+ * again. Thread-safe.
  */
 class LockRows {
     /** The remaining time of a lock whose row has just changed. The waiter then asks again soon. */
@@ -66,6 +66,7 @@ class LockRows {
     private final String table;
     private final String now;
     private final String returned;
+    private final Map<String, String> statements = new ConcurrentHashMap<>();
 
     /**
      * @param table the table with its schema
@@ -81,7 +82,9 @@ class LockRows {
 
     /** Puts the table and the current time into a statement. */
     final String sql(String template) {
-        return template.replace("{table}", table).replace("{now}", now).replace("{returned}", returned);
+        return statements.computeIfAbsent(
+                template,
+                any -> template.replace("{table}", table).replace("{now}", now).replace("{returned}", returned));
     }
 
     final String table() {
@@ -126,21 +129,18 @@ class LockRows {
 
     /** Runs a statement that takes a lock. Returns the grant, or empty if the statement has changed nothing. */
     private Optional<Long> grant(Handle handle, String statement, Object... arguments) {
-        Update update = handle.createUpdate(sql(statement));
-        for (int i = 0; i < arguments.length; i++) {
-            update.bind(i, arguments[i]);
-        }
-        return update.executeAndReturnGeneratedKeys("last_grant")
-                .mapTo(Long.class)
-                .findFirst();
+        return PlainSql.updateReturning(handle, "last_grant", sql(statement), arguments);
     }
 
     private Optional<Answer> find(Handle handle, SqlRequest request) {
-        return handle.select(sql(FIND), request.client(), request.nameBytes())
-                .map((row, context) -> row.getString(1).equals(request.id())
+        return PlainSql.query(
+                handle,
+                row -> row.getString(1).equals(request.id())
                         ? request.granted(row.getLong(2))
-                        : request.busy(row.getLong(3)))
-                .findFirst();
+                        : request.busy(row.getLong(3)),
+                sql(FIND),
+                request.client(),
+                request.nameBytes());
     }
 
     /** Takes a lock that has no row. Returns empty if another client has just created the row. */
@@ -161,12 +161,12 @@ class LockRows {
         if (request.mayWait()) {
             endReservation(handle, request);
         }
-        handle.execute(sql(RELEASE), request.nameBytes(), request.id());
+        PlainSql.update(handle, sql(RELEASE), request.nameBytes(), request.id());
     }
 
     /** Ends the reservation of a lock for which this request no longer waits. Other waiters reserve the lock again. */
     void endReservation(Handle handle, SqlRequest request) {
-        handle.execute(sql(END_RESERVATION), request.nameBytes(), request.client());
+        PlainSql.update(handle, sql(END_RESERVATION), request.nameBytes(), request.client());
     }
 
     /**

@@ -93,30 +93,40 @@ final class PostgreSqlRows extends LockRows {
 
     /** Runs a statement for the lock's row. Returns empty if there is no row, or if {@link #TAKE} found it taken. */
     private Optional<Answer> update(Handle handle, String statement, SqlRequest request) {
-        return handle.select(sql(statement), request.id(), request.ticket(), request.ttlMillis(), request.nameBytes())
-                .map((row, context) ->
-                        row.getBoolean(1) ? request.granted(row.getLong(2)) : request.busy(row.getLong(3)))
-                .findFirst();
+        return PlainSql.query(
+                handle,
+                row -> row.getBoolean(1) ? request.granted(row.getLong(2)) : request.busy(row.getLong(3)),
+                sql(statement),
+                request.id(),
+                request.ticket(),
+                request.ttlMillis(),
+                request.nameBytes());
     }
 
     private Optional<Answer> takeNew(Handle handle, SqlRequest request) {
-        return handle.select(sql(TAKE_NEW), request.nameBytes(), request.id(), request.ttlMillis())
-                .mapTo(Long.class)
-                .findFirst()
-                .map(request::granted);
+        return PlainSql.query(
+                handle,
+                row -> request.granted(row.getLong(1)),
+                sql(TAKE_NEW),
+                request.nameBytes(),
+                request.id(),
+                request.ttlMillis());
     }
 
     @Override
     void release(Handle handle, SqlRequest request) {
         if (request.mayWait()) {
-            handle.execute(sql(DEQUEUE), request.ticket(), request.nameBytes(), request.ticket());
+            PlainSql.update(handle, sql(DEQUEUE), request.ticket(), request.nameBytes(), request.ticket());
         }
-        handle.select(sql(RELEASE), request.nameBytes(), request.id(), request.ticket())
-                .mapTo(String.class)
-                .findFirst()
+        PlainSql.query(
+                        handle,
+                        row -> row.getString(1),
+                        sql(RELEASE),
+                        request.nameBytes(),
+                        request.id(),
+                        request.ticket())
                 .filter(tickets -> !tickets.isEmpty())
-                .ifPresent(tickets ->
-                        handle.select(NOTIFY, tickets).mapTo(String.class).list());
+                .ifPresent(tickets -> PlainSql.query(handle, row -> tickets, NOTIFY, tickets));
     }
 
     /** Does nothing, because each release reserves the lock for a waiter. */
