@@ -4,16 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.txn.OneProcessLog;
 import io.coordkit.testkit.txn.TxnLogContract;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,6 +40,31 @@ class FileTxnLogTest extends TxnLogContract {
         TxnLog log = process.share();
         process.restart();
         return log;
+    }
+
+    @Test
+    void recovery_takesTimeInProportionToTheUnfinishedTransactions() {
+        int transactions = 300;
+        try (TxnLog log = process.share()) {
+            Instant deadline = log.now().plus(Duration.ofHours(1));
+            List<TxnBranch> branches = List.of(new TxnBranch("1", "stock", Payload.of(new byte[1])));
+            for (int i = 0; i < transactions; i++) {
+                log.decide(new TxnProposal("left-" + i, Decision.COMMIT, deadline, "dead-" + i % 2 + "/1", branches));
+            }
+            String successor = log.join("successor", Duration.ofHours(1)).coordinator();
+            AtomicInteger read = new AtomicInteger();
+            List<TxnRecord> claimed = Stream.generate(
+                            () -> log.claim(successor, "tcc", any -> read.incrementAndGet() > 0, 10))
+                    .takeWhile(some -> !some.isEmpty())
+                    .flatMap(List::stream)
+                    .toList();
+
+            assertThat(claimed)
+                    .extracting(TxnRecord::gid)
+                    .doesNotHaveDuplicates()
+                    .hasSize(transactions);
+            assertThat(read).as("transactions that the claims have read").hasValueLessThanOrEqualTo(2 * transactions);
+        }
     }
 
     @AfterEach

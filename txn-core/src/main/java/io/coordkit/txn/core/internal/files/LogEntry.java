@@ -5,9 +5,12 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Instant;
+import java.util.Comparator;
 
 /** The entry of one transaction in a log in files. Immutable. */
 public record LogEntry(TxnRecord transaction, TxnFacts facts, Instant decided, boolean needsAttention, String note) {
+    static final Comparator<LogEntry> OLDEST_FIRST =
+            Comparator.comparing(LogEntry::decided).thenComparing(LogEntry::gid);
 
     public String gid() {
         return transaction.gid();

@@ -2,12 +2,14 @@ package io.coordkit.txn.core.internal.files;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +23,11 @@ public final class LogState {
      */
     private final Map<String, LogEntry> entries = new LinkedHashMap<>();
 
-    private final Set<String> unfinished = new HashSet<>();
+    /**
+     * The unfinished entries of each coordinator, oldest first. Recovery claims only a few at a time. Without this index,
+     * each claim would read all of them.
+     */
+    private final Map<String, NavigableSet<LogEntry>> unfinished = new HashMap<>();
 
     private final List<LogChange> changes = new ArrayList<>();
     private final Map<String, Optional<LogEntry>> before = new LinkedHashMap<>();
@@ -67,12 +73,17 @@ public final class LogState {
     }
 
     private void keep(String gid, Optional<LogEntry> entry) {
-        entry.ifPresentOrElse(present -> entries.put(gid, present), () -> entries.remove(gid));
-        if (entry.isPresent() && !entry.get().isFinished()) {
-            unfinished.add(gid);
-        } else {
-            unfinished.remove(gid);
+        LogEntry old = entry.isPresent() ? entries.put(gid, entry.get()) : entries.remove(gid);
+        if (old != null && !old.isFinished()) {
+            unfinished.computeIfPresent(old.transaction().coordinator(), (coordinator, own) -> {
+                own.remove(old);
+                return own.isEmpty() ? null : own;
+            });
         }
+        entry.filter(kept -> !kept.isFinished())
+                .ifPresent(kept -> unfinished
+                        .computeIfAbsent(kept.transaction().coordinator(), any -> new TreeSet<>(LogEntry.OLDEST_FIRST))
+                        .add(kept));
     }
 
     public Optional<LogEntry> find(String gid) {
@@ -83,9 +94,19 @@ public final class LogState {
         return entries.values().stream();
     }
 
-    /** The unfinished transactions, in no particular order. */
-    public Stream<LogEntry> unfinished() {
-        return unfinished.stream().flatMap(gid -> find(gid).stream());
+    /**
+     * Returns the oldest unfinished transactions, oldest first.
+     *
+     * @param coordinators selects the coordinators whose transactions are considered
+     * @param wanted selects among these transactions
+     */
+    public List<LogEntry> unfinished(Predicate<String> coordinators, Predicate<LogEntry> wanted, int limit) {
+        return unfinished.entrySet().stream()
+                .filter(own -> coordinators.test(own.getKey()))
+                .flatMap(own -> own.getValue().stream().filter(wanted).limit(limit))
+                .sorted(LogEntry.OLDEST_FIRST)
+                .limit(limit)
+                .toList();
     }
 
     public List<LogChange> changes() {

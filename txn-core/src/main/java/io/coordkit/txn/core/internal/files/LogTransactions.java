@@ -12,18 +12,12 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Reads and changes the transactions of a log in files, in the log's memory. Used by one thread. */
 public final class LogTransactions {
-    private static final Comparator<TxnStatus> OLDEST_FIRST =
-            Comparator.comparing(TxnStatus::decided).thenComparing(TxnStatus::gid);
-
     private final LogState state;
     private final LogLeases leases;
     private final LogClock clock;
@@ -105,14 +99,11 @@ public final class LogTransactions {
     public List<TxnRecord> claim(Claim claim, int limit) {
         String coordinator = claim.coordinator();
         return state
-                .unfinished()
-                .filter(entry -> !entry.needsAttention()
-                        && !entry.transaction().coordinator().equals(coordinator)
-                        && !leases.isAlive(entry.transaction().coordinator())
-                        && claim.takes(entry.facts().kind(), entry.transaction()))
-                .sorted(Comparator.comparing(LogEntry::status, OLDEST_FIRST))
-                .limit(limit)
-                .toList()
+                .unfinished(
+                        owner -> !owner.equals(coordinator) && !leases.isAlive(owner),
+                        entry -> !entry.needsAttention()
+                                && claim.takes(entry.facts().kind(), entry.transaction()),
+                        limit)
                 .stream()
                 .map(entry -> take(entry, coordinator))
                 .toList();
@@ -125,23 +116,19 @@ public final class LogTransactions {
     }
 
     public List<TxnStatus> unfinished(int limit) {
-        return oldest(state.unfinished(), entry -> true, limit);
+        return state.unfinished(owner -> true, entry -> true, limit).stream()
+                .map(LogEntry::status)
+                .toList();
     }
 
     public List<TxnStatus> list(Set<TxnState> states, Duration minAge, int limit) {
         Instant latest = clock.now().minus(minAge);
-        return oldest(
-                state.all(),
-                entry -> states.contains(entry.transaction().state())
-                        && !entry.decided().isAfter(latest),
-                limit);
-    }
-
-    private static List<TxnStatus> oldest(Stream<LogEntry> entries, Predicate<LogEntry> which, int limit) {
-        return entries.filter(which)
-                .map(LogEntry::status)
-                .sorted(OLDEST_FIRST)
+        return state.all()
+                .filter(entry -> states.contains(entry.transaction().state())
+                        && !entry.decided().isAfter(latest))
+                .sorted(LogEntry.OLDEST_FIRST)
                 .limit(limit)
+                .map(LogEntry::status)
                 .toList();
     }
 

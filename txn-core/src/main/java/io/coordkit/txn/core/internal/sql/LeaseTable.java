@@ -117,14 +117,16 @@ public final class LeaseTable {
     public record Abandoned(String gid, long epoch, boolean hasKind) {}
 
     /**
-     * Returns abandoned transactions of the claim's kind and those without a kind, oldest first.
+     * Returns abandoned transactions of the claim's kind and those without a kind. They come in the order of the
+     * table's index, by state and then by age. With any other order, each call would read and sort all of them.
      *
-     * @param passedOver how many of the oldest to skip
+     * @param passedOver how many of the first to skip
      */
     public List<Abandoned> abandoned(Handle handle, Claim claim, int passedOver, int limit) {
         String ofKind = claim.kind() == null ? "" : " AND (" + kind + " = :kind OR " + kind + " IS NULL)";
-        Query query = handle.createQuery("SELECT t.gid, t.epoch, " + kind + " AS kind FROM " + LogTable.NAME
-                + " t WHERE " + abandoned + ofKind + " ORDER BY t.decided_ms, t.gid LIMIT :limit OFFSET :passedOver");
+        Query query = handle.createQuery(
+                "SELECT t.gid, t.epoch, " + kind + " AS kind FROM " + LogTable.NAME + " t WHERE " + abandoned + ofKind
+                        + " ORDER BY t.state, t.decided_ms, t.gid" + " LIMIT :limit OFFSET :passedOver");
         if (claim.kind() != null) {
             query.bind("kind", claim.kind());
         }

@@ -13,7 +13,7 @@ import java.util.Optional;
 public record SqlClaims(LogDatabase database, LeaseTable leases, Claim claim) {
 
     /**
-     * Claims the oldest transactions that can be claimed. Skips unreadable transactions, and those whose rows a dead
+     * Claims up to {@code limit} transactions. Skips unreadable transactions, and those whose rows a dead
      * machine keeps locked.
      *
      * @return empty if none can be claimed now
