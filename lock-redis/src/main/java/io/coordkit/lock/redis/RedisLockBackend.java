@@ -42,6 +42,7 @@ final class RedisLockBackend implements LockBackend {
     private final AtomicLong candidates = new AtomicLong();
     private final RedisWakeups wakeups;
     private final RedisReleases releases;
+    private final RedisHandOvers handOvers = new RedisHandOvers();
     private final RedisRenewals renewals = new RedisRenewals(this);
     private final RedisReadWriteLocks readWrite = new RedisReadWriteLocks(this);
     private final LockGuarantees guarantees;
@@ -95,8 +96,13 @@ final class RedisLockBackend implements LockBackend {
         return wakeups;
     }
 
-    CompletionStage<List<Object>> request(List<String> keys, List<String> arguments) {
-        return run(request, keys, arguments);
+    RedisHandOvers handOvers() {
+        return handOvers;
+    }
+
+    CompletionStage<List<Object>> request(RedisKeys keys, List<String> arguments) {
+        return handOvers.after(
+                keys.lock(), () -> run(request, List.of(keys.lock(), keys.highWater(), keys.queue()), arguments));
     }
 
     /**

@@ -21,6 +21,8 @@ final class RedisMutexRequest extends RedisRequest {
     private volatile boolean maybeQueued;
     private volatile boolean granted;
     private volatile boolean behindOthers;
+    /** Whether this request has ever waited for another client. */
+    private volatile boolean contended;
     /** The grant (the number for the fencing token) with which a release has given the lock to this request, or 0. */
     private final AtomicLong given = new AtomicLong();
     /**
@@ -82,11 +84,12 @@ final class RedisMutexRequest extends RedisRequest {
         maybeQueued |= waits;
         backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
         long sentAt = System.nanoTime();
-        return backend.request(
-                        List.of(keys().lock(), keys().highWater(), keys().queue()),
-                        List.of(id(), Long.toString(ttl().toMillis()), wasQueued, waits ? "1" : "0"))
+        return backend.request(keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, waits ? "1" : "0"))
                 .thenApply(reply -> {
                     behindOthers = reply.size() > 2 && number(reply, 4) == 1;
+                    if (behindOthers) {
+                        contended = true;
+                    }
                     if (reply.size() > 2) {
                         holdersGrant = number(reply, 2);
                         // One per cent less, because the server's clock may run faster than this machine's.
@@ -118,6 +121,10 @@ final class RedisMutexRequest extends RedisRequest {
     @Override
     public CompletionStage<Void> abandon() {
         backend.wakeups().remove(this);
-        return backend.release(keys(), id(), maybeQueued, granted);
+        CompletionStage<Void> release = backend.release(keys(), id(), maybeQueued, granted);
+        if (granted && contended) {
+            backend.handOvers().add(keys().lock(), release);
+        }
+        return release;
     }
 }

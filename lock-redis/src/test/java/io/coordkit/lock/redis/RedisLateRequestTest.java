@@ -24,8 +24,7 @@ class RedisLateRequestTest {
         RedisMutexRequest request = new RedisMutexRequest(backend, name, ofSeconds(30), () -> {});
         request.request().toCompletableFuture().join();
         request.keepFor(ofHours(1)).toCompletableFuture().join();
-        List<Object> answer = backend.request(
-                        List.of(keys.lock(), keys.highWater(), keys.queue()), List.of(request.id(), "30000", "0", "1"))
+        List<Object> answer = backend.request(keys, List.of(request.id(), "30000", "0", "1"))
                 .toCompletableFuture()
                 .join();
         assertThat(String.valueOf(answer.get(0))).isEqualTo("1");
