@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.logging.LogManager;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.results.Result;
@@ -35,10 +36,11 @@ public final class Benchmarks {
 
     /**
      * Runs all benchmarks, or those that match the given regular expression. Prints the tables at the end. Some
-     * benchmarks need several servers, and run only if an expression is given.
+     * benchmarks take long or need slow servers, and run only if an expression is given.
      */
     public static void main(String[] args) throws Exception {
         String chosen = args.length > 0 ? args[0] : ALL;
+        LogManager.getLogManager().reset(); // some peers would print log lines
         List<Runnable> tables = new ArrayList<>();
         if (isChosen(chosen, RedisTable.class)) {
             HeldLocks held = HeldLocks.measure(); // first, while little else is in the heap
@@ -57,11 +59,21 @@ public final class Benchmarks {
         if (isChosen(chosen, TccRates.class)) {
             tables.add(TccRates.measure()::print);
         }
-        if (isNamed(chosen, SeataTable.class)) {
+        if (isNamed(chosen, "SeataTable")) {
             tables.add(SeataTable.measure()::print);
         }
-        if (isNamed(chosen, TwoPhaseTable.class)) {
+        if (isNamed(chosen, "TwoPhaseTable")) {
             tables.add(TwoPhaseTable.measure()::print);
+        }
+        if (isNamed(chosen, "OtherDatabases")) {
+            tables.add(SqlTable.measureOthers()::print);
+        }
+        if (isNamed(chosen, "Growth")) {
+            tables.add(EtcdTable.measureGrowth()::print);
+            tables.add(ZooKeeperTable.measureGrowth()::print);
+        }
+        if (isNamed(chosen, "Unfinished")) {
+            tables.add(UnfinishedTable.measure()::print);
         }
         List<RunResult> results = new ArrayList<>(run(chosen, OTHERS, 1)); // ids need little time to warm up
         results.addAll(run(chosen, IDS, 3));
@@ -80,9 +92,10 @@ public final class Benchmarks {
         return Pattern.compile(pattern).matcher(benchmark.getName()).find();
     }
 
-    /** Whether a benchmark that needs several slow servers is chosen. It does not run together with all others. */
-    private static boolean isNamed(String pattern, Class<?> benchmark) {
-        return !pattern.equals(ALL) && isChosen(pattern, benchmark);
+    /** Whether a benchmark that takes long or needs slow servers is chosen. It does not run together with all others. */
+    private static boolean isNamed(String pattern, String benchmark) {
+        return !pattern.equals(ALL)
+                && Pattern.compile(pattern).matcher(benchmark).find();
     }
 
     /** Runs the chosen benchmarks, except those that match the other pattern. There may be none. */

@@ -32,13 +32,21 @@ final class EtcdTable implements AutoCloseable {
     private EtcdTable() {}
 
     /** Runs all comparisons, which takes about a minute. */
-    static PairTable measure() throws Exception {
-        PairTable table = new PairTable("etcd");
+    static RateTable measure() throws Exception {
         try (EtcdTable etcd = new EtcdTable()) {
-            table.measureOwnNames(etcd.coordkit(), etcd.jetcdLock(), etcd.writes());
-            table.measureOneName(etcd::coordkit, etcd::jetcdLock);
+            return etcd.pairs().measure();
         }
-        return table;
+    }
+
+    /** Runs the comparisons with ten times as many threads and clients. */
+    static RateTable measureGrowth() throws Exception {
+        try (EtcdTable etcd = new EtcdTable()) {
+            return etcd.pairs().measureGrowth();
+        }
+    }
+
+    private PairTable pairs() {
+        return new PairTable("etcd", this::coordkit, "jetcd", this::jetcdLock, writes());
     }
 
     private Pair coordkit() {

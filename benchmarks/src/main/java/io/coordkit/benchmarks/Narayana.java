@@ -13,6 +13,8 @@ import java.nio.file.Path;
 /** Starts Narayana with the log in files that is fastest for many threads, {@code DiskSlots}, and forced writes. */
 final class Narayana {
     private static final int SLOTS = 1_000;
+    /** The default is too small for a transaction with 20 branches. */
+    private static final int BYTES_PER_SLOT = 16_384;
 
     private Narayana() {}
 
@@ -25,6 +27,7 @@ final class Narayana {
         slots.setBackingSlotsClassName(DiskSlots.class.getName());
         slots.setStoreDir(directory.toString());
         slots.setNumberOfSlots(SLOTS);
+        slots.setBytesPerSlot(BYTES_PER_SLOT);
         slots.setSyncWrites(true);
         for (String store : new String[] {"default", "communicationStore", "stateStore"}) {
             ObjectStoreEnvironmentBean bean = store.equals("default")

@@ -30,6 +30,11 @@ interface Pair {
         };
     }
 
+    /** Lets each thread use a lock of its own, all through the same client. */
+    static Workers ownNames(Pair client) {
+        return thread -> () -> client.of("own:" + thread);
+    }
+
     /** Creates a client for each thread. All of them compete for one lock. */
     static Workers contended(int threads, Supplier<Pair> client) {
         List<Pair> clients = clients(threads, client);

@@ -1,70 +1,45 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * Compares Coordkit's locks on one store with the lock of the store's client library, by the number of acquires and
  * releases per second.
+ *
+ * @param store the name of the store
+ * @param coordkit creates a client of Coordkit
+ * @param peer the name of the other lock
+ * @param ofPeer creates a client of the other lock
+ * @param writes makes two writes to the store, one after the other
  */
-final class PairTable {
-    private static final int CONTENDERS = 8;
-    private static final String COORDKIT = "Coordkit";
-    private static final String PEER = "peer";
-    private static final String WRITES = "writes";
+record PairTable(String store, Supplier<Pair> coordkit, String peer, Supplier<Pair> ofPeer, Pair writes) {
+    private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    private final String store;
-    private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
-
-    PairTable(String store) {
-        this.store = store;
+    /** Measures up to 64 threads with locks of their own, and 8 clients that compete for one lock. */
+    RateTable measure() throws Exception {
+        return measure(8, 64, 8, 1);
     }
 
-    /**
-     * Measures threads that each acquire and release a lock of their own.
-     *
-     * @param writes makes two writes to the store, one after the other
-     */
-    void measureOwnNames(Pair coordkit, Pair peer, Pair writes) throws Exception {
-        Map<String, Workers> each = new LinkedHashMap<>();
-        each.put(COORDKIT, ownNames(coordkit));
-        each.put(PEER, ownNames(peer));
-        each.put(WRITES, ownNames(writes));
-        for (int threads : new int[] {64, 8, 1}) { // many threads first, because they warm up the code soon
-            rows.put("own names, threads: " + threads, Rounds.rates(threads, each));
+    /** Measures ten times as many threads and clients. */
+    RateTable measureGrowth() throws Exception {
+        return measure(80, 640);
+    }
+
+    private RateTable measure(int clients, int... threadCounts) throws Exception {
+        RateTable table = new RateTable(store + ", pairs per second");
+        Map<String, Workers> own = RateTable.programs(Pair.ownNames(coordkit.get()), peer, Pair.ownNames(ofPeer.get()));
+        Rounds.warmUp(2, own, WARM_UP_NANOS);
+        own.put("2 writes", Pair.ownNames(writes));
+        for (int threads : threadCounts) {
+            table.measure("own names, threads: " + threads, threads, own);
         }
-    }
-
-    private static Workers ownNames(Pair pair) {
-        return thread -> () -> pair.of("own:" + thread);
-    }
-
-    /** Measures clients with one thread each, which compete for one lock. */
-    void measureOneName(Supplier<Pair> coordkit, Supplier<Pair> peer) throws Exception {
-        Map<String, Workers> each = new LinkedHashMap<>();
-        each.put(COORDKIT, Pair.contended(CONTENDERS, coordkit));
-        each.put(PEER, Pair.contended(CONTENDERS, peer));
-        rows.put("one name, clients: " + CONTENDERS, Rounds.rates(CONTENDERS, each));
-    }
-
-    void print() {
-        System.out.printf(
-                "%n%-34s %9s %9s %s %9s%n", store + ", pairs per second", COORDKIT, PEER, Ratio.HEADER, "2 writes");
-        rows.forEach((row, rates) -> {
-            List<Double> ours = rates.getOrDefault(COORDKIT, List.of());
-            List<Double> peers = rates.getOrDefault(PEER, List.of());
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-34s %9.0f %9.0f %s %9s%n",
-                    row,
-                    Rounds.median(ours),
-                    Rounds.median(peers),
-                    Ratio.of(ours, peers),
-                    rates.containsKey(WRITES) ? Math.round(Rounds.median(rates.get(WRITES))) : "-");
-        });
+        Map<String, Workers> one =
+                RateTable.programs(Pair.contended(clients, coordkit), peer, Pair.contended(clients, ofPeer));
+        Rounds.warmUp(clients, one, WARM_UP_NANOS);
+        table.measure("one name, clients: " + clients, clients, one);
+        return table;
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
@@ -77,6 +78,19 @@ final class RedisPeers implements AutoCloseable {
         BareScripts scripts = new BareScripts(server.uri());
         open.add(scripts::close);
         return (name, held) -> scripts.pair(name);
+    }
+
+    /** A local lock that threads get in the order of their arrival, as those of one lock client do. */
+    static Pair fairLocalLock() {
+        Lock lock = new ReentrantLock(true);
+        return (name, held) -> lockAndUnlock(lock, held);
+    }
+
+    /** One message for each hand-over between these clients, and nothing else. */
+    Rounds.Workers bareMessages(int clients) {
+        BareMessages messages = new BareMessages(server.uri(), clients);
+        open.add(messages::close);
+        return messages::of;
     }
 
     @Override

@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Compares the locks that users can take on Redis, by the number of acquires and releases per second. */
+/**
+ * Compares the locks that users can take on Redis, by the number of acquires and releases per second. The column "bare"
+ * does only the work that no lock can avoid in that row; see {@link RedisPeers}.
+ */
 final class RedisTable {
     private static final int CONTENDERS = 8;
 
     private final Map<String, Map<String, Double>> rows = new LinkedHashMap<>();
 
-    /** Runs all comparisons, which takes about four minutes. */
+    /** Runs all comparisons, which takes about two minutes. */
     static RedisTable measure() throws Exception {
         RedisTable table = new RedisTable();
         try (RedisPeers peers = new RedisPeers()) {
@@ -23,23 +26,24 @@ final class RedisTable {
             each.put("Redisson", peers.coordkitOverRedisson());
             each.put("RLock", peers.rLock());
             each.put("Spring", peers.springIntegration());
-            each.put("scripts", peers.bareScripts());
+            each.put("bare", peers.bareScripts());
+            Rounds.warmUp(2, workers(each, Pair::ownNames), TimeUnit.SECONDS.toNanos(4));
             for (int threads : new int[] {1, 8, 64}) {
                 table.rows.put(
-                        "own names, " + threads + " threads",
-                        Rounds.compare(threads, workers(each, pair -> thread -> () -> pair.of("own:" + thread))));
+                        "own names, " + threads + " threads", Rounds.compare(threads, workers(each, Pair::ownNames)));
             }
-            each.remove("scripts"); // they cannot wait for a busy lock
-            table.rows.put(
-                    "one name, 8 threads",
-                    Rounds.compare(CONTENDERS, workers(each, pair -> thread -> () -> pair.of("hot"))));
+            Map<String, Workers> threads = workers(each, pair -> thread -> () -> pair.of("hot"));
+            Pair local = RedisPeers.fairLocalLock();
+            threads.put("bare", Pair.handedOver(CONTENDERS, () -> local));
+            table.rows.put("one name, 8 threads", Rounds.compare(CONTENDERS, threads));
             Map<String, Workers> clients = new LinkedHashMap<>();
             clients.put("Lettuce", Pair.contended(CONTENDERS, peers::coordkitOverLettuce));
             clients.put("Redisson", Pair.contended(CONTENDERS, peers::coordkitOverRedisson));
             clients.put("RLock", Pair.contended(CONTENDERS, peers::rLock));
             clients.put("Spring", Pair.contended(CONTENDERS, peers::springIntegration));
+            clients.put("bare", peers.bareMessages(CONTENDERS));
             // No other row uses the code with which clients wait for each other.
-            Rounds.warmUp(CONTENDERS, clients, TimeUnit.SECONDS.toNanos(6));
+            Rounds.warmUp(CONTENDERS, clients, TimeUnit.SECONDS.toNanos(5));
             table.rows.put("one name, 8 clients", Rounds.compare(CONTENDERS, clients));
         }
         return table;
@@ -54,21 +58,19 @@ final class RedisTable {
     void print() {
         System.out.printf(
                 "%n%-24s %10s %10s %10s %10s %10s %9s %9s%n",
-                "Redis, pairs per second", "Lettuce", "Redisson", "RLock", "Spring", "scripts", "x RLock", "x scripts");
+                "Redis, pairs per second", "Lettuce", "Redisson", "RLock", "Spring", "bare", "x RLock", "x bare");
         rows.forEach((row, results) -> {
             StringBuilder line = new StringBuilder(String.format("%-24s", row));
-            for (String peer : List.of("Lettuce", "Redisson", "RLock", "Spring", "scripts")) {
-                line.append(results.containsKey(peer) ? String.format(" %10.0f", results.get(peer)) : "          -");
+            for (String peer : List.of("Lettuce", "Redisson", "RLock", "Spring", "bare")) {
+                line.append(String.format(Locale.ROOT, " %10.0f", results.get(peer)));
             }
-            line.append(ratio(results, "RLock")).append(ratio(results, "scripts"));
+            line.append(ratio(results, "RLock")).append(ratio(results, "bare"));
             System.out.println(line);
         });
     }
 
     private static String ratio(Map<String, Double> results, String peer) {
-        Double other = results.get(peer);
-        return other == null
-                ? "         -"
-                : String.format(Locale.ROOT, " %9.2f", results.getOrDefault("Lettuce", 0.0) / other);
+        return String.format(
+                Locale.ROOT, " %9.2f", results.getOrDefault("Lettuce", 0.0) / results.getOrDefault(peer, 0.0));
     }
 }

@@ -7,7 +7,6 @@ import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.grpc.GrpcParticipants;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.TccCoordinator;
 import io.grpc.Grpc;
@@ -22,12 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A coordinator of Coordkit with two participants that do nothing. Each participant has a gRPC server and a channel of
- * its own, on loopback. Thread-safe.
+ * its own, on loopback. Servers and channels handle calls on their I/O threads, as the documentation recommends.
+ * Thread-safe.
  */
 final class RemoteTcc implements AutoCloseable {
     private static final List<String> PARTICIPANTS = List.of("one", "two");
@@ -51,14 +50,15 @@ final class RemoteTcc implements AutoCloseable {
     }
 
     private BranchEndpoint overGrpc(String participant) throws IOException {
-        BranchEndpoint idle = call -> CompletableFuture.completedFuture(new BranchReply.Done());
         Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(GrpcParticipants.service(Map.of(participant, idle), Access.open()))
+                .addService(GrpcParticipants.service(Map.of(participant, new IdleParticipant()), Access.open()))
+                .directExecutor()
                 .build()
                 .start();
         servers.add(server);
         ManagedChannel channel = Grpc.newChannelBuilderForAddress(
                         "127.0.0.1", server.getPort(), InsecureChannelCredentials.create())
+                .directExecutor()
                 .build();
         channels.add(channel);
         return GrpcParticipants.endpoint(channel, Access.open());

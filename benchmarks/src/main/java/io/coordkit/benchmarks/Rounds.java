@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rounds {
     private static final int ROUNDS = 11;
-    private static final long WARM_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+    private static final long WARM_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private Rounds() {}
@@ -61,7 +61,10 @@ final class Rounds {
         return results;
     }
 
-    /** Runs each implementation for the given time, so that Java compiles its code. */
+    /**
+     * Runs each implementation for the given time, so that Java compiles its code. Call this before the first comparison.
+     * Few threads are best, because many would leave the compiler little processor time.
+     */
     static void warmUp(int threads, Map<String, Workers> implementations, long nanos) throws Exception {
         for (Workers each : implementations.values()) {
             double unused = run(threads, each, nanos);

@@ -4,7 +4,6 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.sql.SqlLocks;
-import io.coordkit.testkit.server.SqlServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -19,18 +18,17 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The locks that users can take in one database, several clients of each. Every client has its own connections. */
+/** The locks that users can take in one database, several clients of each. Every client has its own pool, with HikariCP's default of 10 connections. */
 final class SqlPeers implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final int CONNECTIONS = 8;
     /** ShedLock cannot wait for a busy lock, so its caller asks again after this time. */
     private static final Duration ASK_AGAIN = Duration.ofMillis(10);
 
     private final String url;
     private final List<Runnable> open = new ArrayList<>();
 
-    SqlPeers(SqlServer server) throws SQLException {
-        this.url = server.createDatabase("locks");
+    SqlPeers(String url) throws SQLException {
+        this.url = url;
         try (HikariDataSource pool = pool();
                 Connection connection = pool.getConnection();
                 Statement statement = connection.createStatement()) {
@@ -43,7 +41,6 @@ final class SqlPeers implements AutoCloseable {
     private HikariDataSource pool() {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
-        config.setMaximumPoolSize(CONNECTIONS);
         HikariDataSource pool = new HikariDataSource(config);
         open.add(pool::close);
         return pool;

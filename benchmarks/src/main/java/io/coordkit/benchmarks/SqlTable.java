@@ -1,57 +1,78 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.MariaDbServer;
+import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
-import java.util.LinkedHashMap;
-import java.util.Locale;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.h2.tools.Server;
 
 /** Compares locks in a database with those of ShedLock, by the number of acquires and releases per second. */
 final class SqlTable {
     private static final int CLIENTS = 8;
+    private static final String PEER = "ShedLock";
+    private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    private final Map<String, Map<String, Double>> rows = new LinkedHashMap<>();
+    private final RateTable table = new RateTable("database, pairs per second");
 
-    /** Runs all comparisons, which takes about two minutes. */
-    static SqlTable measure() throws Exception {
-        SqlTable table = new SqlTable();
-        try (PostgreSqlServer postgreSql = PostgreSqlServer.start();
-                MariaDbServer mariaDb = MariaDbServer.start()) {
-            table.measure("PostgreSQL", postgreSql);
-            table.measure("MariaDB", mariaDb);
+    private SqlTable() {}
+
+    /** Measures PostgreSQL and MariaDB, which takes about a minute and a half. */
+    static RateTable measure() throws Exception {
+        SqlTable databases = new SqlTable();
+        databases.measure("PostgreSQL", PostgreSqlServer.start());
+        databases.measure("MariaDB", MariaDbServer.start());
+        return databases.table;
+    }
+
+    /** Measures MySQL, which must be installed or run in Docker, and a server of H2. */
+    static RateTable measureOthers() throws Exception {
+        SqlTable databases = new SqlTable();
+        databases.measure("MySQL", MySqlServer.start());
+        Path directory = Files.createTempDirectory("coordkit-h2");
+        String port = Integer.toString(FreePort.find());
+        Server h2 = Server.createTcpServer("-tcpPort", port, "-ifNotExists", "-baseDir", directory.toString())
+                .start();
+        try {
+            databases.measure("H2", "jdbc:h2:tcp://127.0.0.1:" + port + "/./locks;WRITE_DELAY=0");
+        } finally {
+            h2.stop();
+            Directories.delete(directory);
         }
-        return table;
+        return databases.table;
     }
 
     private void measure(String database, SqlServer server) throws Exception {
-        try (SqlPeers peers = new SqlPeers(server)) {
-            Map<String, Workers> one = new LinkedHashMap<>();
-            Pair coordkit = peers.coordkit();
-            Pair shedLock = peers.shedLock();
-            one.put("Coordkit", thread -> () -> coordkit.of("own:" + thread));
-            one.put("ShedLock", thread -> () -> shedLock.of("own:" + thread));
-            for (int threads : new int[] {CLIENTS, 1}) { // many threads first, because they warm up the code soon
-                rows.put(database + ", own names, " + threads + " threads", Rounds.compare(threads, one));
-            }
-            Map<String, Workers> several = new LinkedHashMap<>();
-            several.put("Coordkit", Pair.contended(CLIENTS, peers::coordkit));
-            several.put("ShedLock", Pair.contended(CLIENTS, peers::shedLock));
-            rows.put(database + ", one name, " + CLIENTS + " clients", Rounds.compare(CLIENTS, several));
-            Map<String, Workers> turns = new LinkedHashMap<>();
-            turns.put("Coordkit", Pair.handedOver(CLIENTS, peers::coordkit));
-            turns.put("ShedLock", Pair.handedOver(CLIENTS, peers::shedLock));
-            rows.put(database + ", hand-overs between them", Rounds.compare(CLIENTS, turns));
+        try (server) {
+            measure(database, server.createDatabase("locks"));
         }
     }
 
-    void print() {
-        System.out.printf("%n%-36s %10s %10s %8s%n", "database, pairs per second", "Coordkit", "ShedLock", "ratio");
-        rows.forEach((row, results) -> {
-            double ours = results.getOrDefault("Coordkit", 0.0);
-            double peer = results.getOrDefault("ShedLock", 0.0);
-            System.out.printf(Locale.ROOT, "%-36s %10.0f %10.0f %8.2f%n", row, ours, peer, ours / peer);
-        });
+    private void measure(String database, String url) throws Exception {
+        try (SqlPeers peers = new SqlPeers(url)) {
+            Map<String, Workers> own =
+                    RateTable.programs(Pair.ownNames(peers.coordkit()), PEER, Pair.ownNames(peers.shedLock()));
+            Rounds.warmUp(2, own, WARM_UP_NANOS);
+            for (int threads : new int[] {CLIENTS, 1}) {
+                table.measure(database + ", own names, threads: " + threads, threads, own);
+            }
+            table.measure(
+                    database + ", one name, clients: " + CLIENTS,
+                    CLIENTS,
+                    RateTable.programs(
+                            Pair.contended(CLIENTS, peers::coordkit), PEER, Pair.contended(CLIENTS, peers::shedLock)));
+            table.measure(
+                    database + ", hand-overs between them",
+                    CLIENTS,
+                    RateTable.programs(
+                            Pair.handedOver(CLIENTS, peers::coordkit),
+                            PEER,
+                            Pair.handedOver(CLIENTS, peers::shedLock)));
+        }
     }
 }

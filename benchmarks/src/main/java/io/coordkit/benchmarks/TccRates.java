@@ -1,66 +1,65 @@
 package io.coordkit.benchmarks;
 
-import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
 import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;
-import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.TccCoordinator;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
- * Compares how many transactions per second Coordkit and Narayana commit. Each transaction has two participants that do
- * nothing, and both programs force their decision to the same disk.
+ * Compares how many transactions per second Coordkit and Narayana commit. The participants do nothing, and both programs
+ * force their decision to the same disk.
  */
 final class TccRates {
-    private static final String COORDKIT = "Coordkit";
-    private static final String NARAYANA = "Narayana";
-    private static final String[] PARTICIPANTS = {"one", "two"};
+    private static final int MOST_BRANCHES = 20;
+    private static final List<String> PARTICIPANTS =
+            IntStream.range(0, MOST_BRANCHES).mapToObj(i -> "participant" + i).toList();
 
-    private final Map<Integer, Map<String, List<Double>>> rows = new LinkedHashMap<>();
+    private TccRates() {}
 
     /** Takes about half a minute. */
-    static TccRates measure() throws Exception {
+    static RateTable measure() throws Exception {
         Path directory = Files.createTempDirectory("coordkit-rates");
-        BranchEndpoint idle = new IdleParticipant();
+        TccCoordinator.Builder builder = TccCoordinator.builder();
+        PARTICIPANTS.forEach(name -> builder.participant(name, new IdleParticipant()));
         try (TxnLog log = FileTxnLog.open(directory.resolve("coordkit"));
-                Tcc tcc = TccCoordinator.builder()
-                        .log(log)
-                        .participant(PARTICIPANTS[0], idle)
-                        .participant(PARTICIPANTS[1], idle)
-                        .open()) {
-            Map<String, Workers> programs = new LinkedHashMap<>();
-            programs.put(COORDKIT, coordkit(tcc));
-            programs.put(NARAYANA, narayana(directory.resolve("narayana")));
-            TccRates rates = new TccRates();
-            for (int threads : new int[] {16, 1}) { // many threads first, because they warm up the code soon
-                rates.rows.put(threads, Rounds.rates(threads, programs));
+                Tcc tcc = builder.log(log).open()) {
+            TransactionManager narayana = Narayana.start(directory.resolve("narayana"));
+            RateTable table = new RateTable("TCC, transactions per second");
+            Rounds.warmUp(4, programs(tcc, narayana, 2), TimeUnit.SECONDS.toNanos(4));
+            for (int threads : new int[] {160, 16, 1}) {
+                table.measure("2 branches, threads: " + threads, threads, programs(tcc, narayana, 2));
             }
-            return rates;
+            table.measure(MOST_BRANCHES + " branches, threads: 16", 16, programs(tcc, narayana, MOST_BRANCHES));
+            return table;
         } finally {
             Directories.delete(directory);
         }
     }
 
-    private static Workers coordkit(Tcc tcc) {
+    private static Map<String, Workers> programs(Tcc tcc, TransactionManager narayana, int branches) {
+        return RateTable.programs(
+                coordkit(tcc, PARTICIPANTS.subList(0, branches)), "Narayana", narayana(narayana, branches));
+    }
+
+    /** Commits transactions that have a branch at each of these participants. */
+    static Workers coordkit(Tcc tcc, List<String> participants) {
         String run = UUID.randomUUID().toString();
         AtomicLong number = new AtomicLong();
         return thread -> () -> {
             Outcome<Integer> outcome = tcc.begin(run + number.incrementAndGet()).run(tx -> {
-                for (String participant : PARTICIPANTS) {
-                    tx.enlist(participant, new byte[100]);
-                }
-                return PARTICIPANTS.length;
+                participants.forEach(participant -> tx.enlist(participant, new byte[100]));
+                return participants.size();
             });
             if (!(outcome instanceof Outcome.Committed)) {
                 throw new IllegalStateException("Not committed: " + outcome);
@@ -68,29 +67,13 @@ final class TccRates {
         };
     }
 
-    private static Workers narayana(Path directory) throws CoreEnvironmentBeanException {
-        TransactionManager manager = Narayana.start(directory);
+    private static Workers narayana(TransactionManager manager, int branches) {
         return thread -> () -> {
             manager.begin();
-            for (int i = 0; i < PARTICIPANTS.length; i++) {
+            for (int i = 0; i < branches; i++) {
                 manager.getTransaction().enlistResource(new IdleResource());
             }
             manager.commit();
         };
-    }
-
-    void print() {
-        System.out.printf("%n%-26s %10s %10s %s%n", "transactions per second", COORDKIT, NARAYANA, Ratio.HEADER);
-        rows.forEach((threads, rates) -> {
-            List<Double> ours = rates.getOrDefault(COORDKIT, List.of());
-            List<Double> peers = rates.getOrDefault(NARAYANA, List.of());
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-26s %10.0f %10.0f %s%n",
-                    "TCC, threads: " + threads,
-                    Rounds.median(ours),
-                    Rounds.median(peers),
-                    Ratio.of(ours, peers));
-        });
     }
 }

@@ -5,6 +5,7 @@ import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.icatch.provider.ConfigProperties;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
 import com.mysql.cj.jdbc.MysqlXADataSource;
+import com.mysql.cj.jdbc.MysqlXid;
 import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.Outcome;
@@ -14,6 +15,7 @@ import io.coordkit.txn.twophase.TwoPhaseCoordinator;
 import io.coordkit.txn.twophase.XaDatabase;
 import jakarta.transaction.TransactionManager;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -33,6 +35,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 
 /**
  * Programs that change one random row in each of several databases by a two-phase commit. All of them use the same
@@ -46,9 +49,11 @@ import javax.transaction.xa.XAResource;
  *       connections are in a queue, which costs almost nothing.
  *   <li>Atomikos has {@link AtomikosDataSourceBean} without a test query, and no limit for active transactions.
  * </ul>
+ *
+ * <p>The program "statements" sends only the XA statements, without a coordinator and without a log. So it cannot
+ * recover from a crash. It shows how fast a coordinator could be at most.
  */
 final class TwoPhasePrograms implements AutoCloseable {
-    static final String COORDKIT = "Coordkit";
     private static final int CONNECTIONS = 32;
     private static final int ACCOUNTS = 10_000;
 
@@ -76,9 +81,10 @@ final class TwoPhasePrograms implements AutoCloseable {
                 String host = sources.isEmpty() ? "127.0.0.1" : "localhost";
                 sources.put("bank" + sources.size(), accounts(server, host));
             }
-            programs.programs.put(COORDKIT, programs.coordkit(sources));
+            programs.programs.put(RateTable.COORDKIT, programs.coordkit(sources));
             programs.programs.put("Narayana", programs.narayana(sources));
             programs.programs.put("Atomikos", programs.atomikos(sources));
+            programs.programs.put("statements", programs.statements(sources));
             return programs;
         } catch (Exception e) {
             programs.close();
@@ -137,11 +143,10 @@ final class TwoPhasePrograms implements AutoCloseable {
         };
     }
 
-    /** An open connection of Narayana's pool. */
+    /** An open connection of a pool. */
     private record Pooled(XAResource xa, Connection session) {}
 
-    private Workers narayana(Map<String, MysqlXADataSource> sources) throws Exception {
-        TransactionManager manager = Narayana.start(directory.resolve("narayana"));
+    private List<BlockingQueue<Pooled>> pools(Map<String, MysqlXADataSource> sources) throws SQLException {
         List<BlockingQueue<Pooled>> pools = new ArrayList<>();
         for (MysqlXADataSource source : sources.values()) {
             BlockingQueue<Pooled> pool = new ArrayBlockingQueue<>(CONNECTIONS);
@@ -152,6 +157,36 @@ final class TwoPhasePrograms implements AutoCloseable {
             }
             pools.add(pool);
         }
+        return pools;
+    }
+
+    private Workers statements(Map<String, MysqlXADataSource> sources) throws SQLException {
+        List<BlockingQueue<Pooled>> pools = pools(sources);
+        AtomicLong number = new AtomicLong();
+        return thread -> () -> {
+            byte[] gid = Long.toString(number.incrementAndGet()).getBytes(StandardCharsets.US_ASCII);
+            Xid xid = new MysqlXid(gid, gid, 1);
+            List<Pooled> used = new ArrayList<>();
+            for (BlockingQueue<Pooled> pool : pools) {
+                Pooled connection = pool.take();
+                used.add(connection);
+                connection.xa().start(xid, XAResource.TMNOFLAGS);
+                deposit(connection.session());
+            }
+            for (Pooled connection : used) {
+                connection.xa().end(xid, XAResource.TMSUCCESS);
+                connection.xa().prepare(xid);
+            }
+            for (int i = 0; i < used.size(); i++) {
+                used.get(i).xa().commit(xid, false);
+                pools.get(i).add(used.get(i));
+            }
+        };
+    }
+
+    private Workers narayana(Map<String, MysqlXADataSource> sources) throws Exception {
+        TransactionManager manager = Narayana.start(directory.resolve("narayana"));
+        List<BlockingQueue<Pooled>> pools = pools(sources);
         return thread -> () -> {
             List<Pooled> used = new ArrayList<>();
             manager.begin();

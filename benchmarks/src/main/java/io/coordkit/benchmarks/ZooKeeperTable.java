@@ -26,13 +26,21 @@ final class ZooKeeperTable implements AutoCloseable {
     private ZooKeeperTable() {}
 
     /** Runs all comparisons, which takes about a minute. */
-    static PairTable measure() throws Exception {
-        PairTable table = new PairTable("ZooKeeper");
+    static RateTable measure() throws Exception {
         try (ZooKeeperTable zooKeeper = new ZooKeeperTable()) {
-            table.measureOwnNames(zooKeeper.coordkit(), zooKeeper.interProcessMutex(), zooKeeper.writes());
-            table.measureOneName(zooKeeper::coordkit, zooKeeper::interProcessMutex);
+            return zooKeeper.pairs().measure();
         }
-        return table;
+    }
+
+    /** Runs the comparisons with ten times as many threads and clients. */
+    static RateTable measureGrowth() throws Exception {
+        try (ZooKeeperTable zooKeeper = new ZooKeeperTable()) {
+            return zooKeeper.pairs().measureGrowth();
+        }
+    }
+
+    private PairTable pairs() {
+        return new PairTable("ZooKeeper", this::coordkit, "Curator", this::interProcessMutex, writes());
     }
 
     private Pair coordkit() {
