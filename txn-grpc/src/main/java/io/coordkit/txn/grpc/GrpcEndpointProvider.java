@@ -9,7 +9,6 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.ManagedChannelProvider.ProviderNotFoundException;
 import io.grpc.TlsChannelCredentials;
 import java.io.File;
@@ -61,14 +60,12 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider {
 
     /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */
     private static ManagedChannel channel(URI uri, Settings settings) {
-        return builder(uri, settings).directExecutor().build();
-    }
-
-    private static ManagedChannelBuilder<?> builder(URI uri, Settings settings) {
         if (uri.isOpaque() && uri.getRawSchemeSpecificPart().contains(":/")) {
             String target = uri.getSchemeSpecificPart();
             try {
-                return Grpc.newChannelBuilder(target, credentials(uri, settings));
+                return Grpc.newChannelBuilder(target, credentials(uri, settings))
+                        .directExecutor()
+                        .build();
             } catch (IllegalArgumentException | ProviderNotFoundException e) {
                 throw new ConfigurationException("gRPC does not support targets that begin with '"
                         + target.substring(0, target.indexOf(':')) + ":'; a participant URI must be " + FORMS);
@@ -84,7 +81,9 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider {
         if (uri.getHost() == null || uri.getPort() < 1 || !bare) {
             throw new ConfigurationException("Participant URI must be " + FORMS + ", was '" + uri + "'");
         }
-        return Grpc.newChannelBuilderForAddress(uri.getHost(), uri.getPort(), credentials(uri, settings));
+        return Grpc.newChannelBuilderForAddress(uri.getHost(), uri.getPort(), credentials(uri, settings))
+                .directExecutor()
+                .build();
     }
 
     /** Reads the settings for TLS only if the URI needs them. So settings without an effect are reported as unused. */
