@@ -30,6 +30,9 @@ public final class Benchmarks {
     private static final List<String> IMPLEMENTATIONS = List.of("Coordkit", "Peer");
     private static final String IDS = "\\.Id";
     private static final String OTHERS = "Lock|Tcc";
+    /** Each method of these JMH benchmarks starts a slow server. */
+    private static final String ONLY_IF_NAMED = "(Etcd|ZooKeeper)LockBenchmark";
+
     private static final double MICROS = 1e6;
 
     private Benchmarks() {}
@@ -76,7 +79,7 @@ public final class Benchmarks {
             tables.add(UnfinishedTable.measure()::print);
         }
         List<RunResult> results = new ArrayList<>(run(chosen, OTHERS, 1)); // ids need little time to warm up
-        results.addAll(run(chosen, IDS, 3));
+        results.addAll(run(chosen, chosen.equals(ALL) ? IDS + "|" + ONLY_IF_NAMED : IDS, 3));
         if (results.isEmpty() && tables.isEmpty()) {
             throw new IllegalArgumentException("No benchmark matches " + chosen);
         }
