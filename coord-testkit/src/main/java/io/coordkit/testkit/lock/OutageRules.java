@@ -46,15 +46,24 @@ abstract class OutageRules extends AnswerRules {
         OwnStore store = ownStore();
         Mutex mutex = client(store.open(), shortTtl()).mutex(name);
         mutex.acquire(patience()).close();
+        DelegatingBackend watched = new DelegatingBackend(store.open());
+        CountDownLatch repeated = new CountDownLatch(2);
+        watched.onRequest(repeated::countDown);
+        Mutex neverUsed = client(watched, shortTtl()).mutex(name + ":new");
+        CompletableFuture<Hold> waiting;
         store.pause();
         try {
             CompletableFuture<Void> attempt = inThread(mutex::tryAcquire);
+            waiting = neverUsed.acquireAsync(LONG_WAIT);
             assertThatThrownBy(() -> attempt.get(patience().toMillis(), TimeUnit.MILLISECONDS))
                     .hasCauseInstanceOf(LockUnreachableException.class);
+            await("the request is repeated", repeated, patience());
         } finally {
             store.resume();
         }
         mutex.acquire(patience()).close();
+        // The store now answers the first request and its repetition. They must not get in each other's way.
+        waiting.get(patience().toMillis(), TimeUnit.MILLISECONDS).close();
     }
 
     @Rule

@@ -39,6 +39,9 @@ final class QueueNode {
     private final String prefix;
 
     private @Nullable Node node;
+    /** Completes when the call of {@link #list} that creates the node has made all its attempts. */
+    private CompletableFuture<Void> creator = CompletableFuture.completedFuture(null);
+    /** Completes when the latest attempt to create the node has its answer. */
     private CompletableFuture<Void> creation = CompletableFuture.completedFuture(null);
     /**
      * Completes when no creation of the queue's own node is pending. The entry is removed only after that. Otherwise
@@ -125,18 +128,28 @@ final class QueueNode {
 
     // ---- creation ---------------------------------------------------------------------------------------------------
 
-    /** Lists the queue. Creates the node of this entry first if it does not exist. */
+    /**
+     * Lists the queue. Creates the node of this entry first if it does not exist.
+     *
+     * <p>A request is repeated if its answer is late. The second call then waits for all attempts of the first one. If
+     * the calls took turns, each would always be at its first attempt, and neither would create a missing queue.
+     */
     CompletableFuture<Listing> list() {
-        CompletableFuture<Void> pending;
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Void> other = null;
         boolean certain;
         synchronized (this) {
-            pending = creation;
+            if (node == null && creator.isDone()) {
+                creator = ended;
+            } else if (node == null) {
+                other = creator;
+            }
             certain = !uncertain || node != null;
         }
-        if (!pending.isDone()) {
-            return pending.thenCompose(settled -> list());
+        if (other != null) {
+            return other.thenCompose(done -> list());
         }
-        return certain ? listOrCreate() : findOrCreate();
+        return (certain ? listOrCreate() : findOrCreate()).whenComplete((listing, failure) -> ended.complete(null));
     }
 
     private CompletableFuture<Listing> listOrCreate() {
@@ -174,21 +187,12 @@ final class QueueNode {
 
     private CompletableFuture<Listing> create(int attempt) {
         CompletableFuture<Void> settled = new CompletableFuture<>();
-        CompletableFuture<Void> pending;
-        boolean created;
         synchronized (this) {
             if (creationForbidden) {
                 return CompletableFuture.failedFuture(new IllegalStateException("this lock request was abandoned"));
             }
-            pending = creation;
-            created = node != null;
-            if (pending.isDone() && !created) {
-                creation = settled;
-                mayHaveDuplicate = true;
-            }
-        }
-        if (!pending.isDone() || created) {
-            return pending.thenCompose(other -> list());
+            creation = settled;
+            mayHaveDuplicate = true;
         }
         if (attempt == 2) {
             // The entry is created without waiting for this answer, to save a round trip. If the queue's parents are

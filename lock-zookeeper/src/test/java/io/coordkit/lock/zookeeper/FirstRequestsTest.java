@@ -1,6 +1,7 @@
 package io.coordkit.lock.zookeeper;
 
 import io.coordkit.config.Settings;
+import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.server.ZooKeeperServer;
@@ -36,6 +37,27 @@ class FirstRequestsTest {
                         () -> ZooKeeperResidue.nodes(admin).isEmpty());
                 admin.delete().deletingChildrenIfNeeded().forPath("/coordkit");
             }
+        }
+    }
+
+    /** Both calls hear that the queue is missing. If each let the other one go first, nobody would create it. */
+    @Test
+    void aRequestThatIsRepeatedBeforeItsAnswer_createsTheQueue() throws Exception {
+        try (ZooKeeperServer server = ZooKeeperServer.start();
+                LockBackend backend = backend(server)) {
+            Candidacy request = backend.stand("repeated", SESSION, () -> {});
+            server.pause();
+            for (int i = 0; i < 2; i++) {
+                var unused = request.request();
+            }
+            server.resume();
+            Nodes.await(
+                    "the lock is granted",
+                    () -> request.request()
+                                    .toCompletableFuture()
+                                    .exceptionally(late -> null)
+                                    .join()
+                            instanceof Answer.Granted);
         }
     }
 
