@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statements for the lock table, as MySQL, MariaDB and H2 understand them. Each lock that was ever used has a row.
@@ -60,7 +61,7 @@ class LockRows {
             + " WHERE last_client <> :client AND name IN (<names>)";
     private static final String END_RESERVATION =
             "UPDATE {table} SET reserved_until = 0 WHERE name = ? AND reserved_until > 0 AND last_client <> ?";
-    private static final String TAKEN = "SELECT name, {taken} - {now}, reserved_until - {now}, {notified} FROM {table}"
+    private static final String TAKEN = "SELECT name, {taken} - {now}, reserved_until - {now}, {queue} FROM {table}"
             + " WHERE {taken} >= {now} AND name IN (<names>)";
 
     private final String table;
@@ -96,9 +97,9 @@ class LockRows {
         return "expires_at";
     }
 
-    /** The ticket of the waiter for which a released lock is reserved, as an SQL expression. 0 or NULL for none. */
-    String notified() {
-        return "0";
+    /** The tickets in the queue of a lock, separated by spaces, as an SQL expression. NULL if there is no queue. */
+    String queue() {
+        return "NULL";
     }
 
     /** Starts to listen for released locks on this connection, if the database can send notifications. */
@@ -223,22 +224,34 @@ class LockRows {
      *
      * @param left the time until they can take it unless it is renewed
      * @param reserved the time for which it is still reserved; not positive if it is not reserved
-     * @param notified the ticket of the only waiter that can take it now; 0 if there is none
+     * @param queue the tickets of the waiters that a release will notify; null if waiters do not queue
      */
-    record Taken(long left, long reserved, long notified) {}
+    record Taken(long left, long reserved, @Nullable Set<String> queue) {
+        /**
+         * Whether this waiter must ask again, because no release will notify it any more. A release has notified it
+         * already, but it has not heard of that. The lock may still be reserved for it, or others may have taken it.
+         */
+        boolean hasForgotten(SqlRequest waiter) {
+            return queue != null && !queue.contains(Long.toString(waiter.ticket()));
+        }
+    }
 
     /** Finds out which of these locks waiters cannot take. Returns their names with their states. */
     final Map<String, Taken> taken(Handle handle, Collection<String> names) {
         Map<String, Taken> taken = new HashMap<>();
         List<byte[]> bytes = names.stream().map(SqlRequest::bytes).toList();
         for (int from = 0; from < bytes.size(); from += NAMES_PER_QUERY) {
-            handle.createQuery(sql(TAKEN.replace("{taken}", takenUntil()).replace("{notified}", notified())))
+            handle.createQuery(sql(TAKEN.replace("{taken}", takenUntil()).replace("{queue}", queue())))
                     .bindList("names", bytes.subList(from, Math.min(bytes.size(), from + NAMES_PER_QUERY)))
                     .map((row, context) -> Map.entry(
                             SqlRequest.text(row.getBytes(1)),
-                            new Taken(row.getLong(2), row.getLong(3), row.getLong(4))))
+                            new Taken(row.getLong(2), row.getLong(3), tickets(row.getString(4)))))
                     .forEach(lock -> taken.put(lock.getKey(), lock.getValue()));
         }
         return taken;
+    }
+
+    private static @Nullable Set<String> tickets(@Nullable String queue) {
+        return queue == null ? null : Set.copyOf(List.of(queue.split(" ", -1)));
     }
 }

@@ -72,8 +72,8 @@ final class PostgreSqlRows extends LockRows {
     }
 
     @Override
-    String notified() {
-        return "notified";
+    String queue() {
+        return "array_to_string(waiters, ' ')";
     }
 
     @Override

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the database sends notifications, a release wakes the next waiter at once. In addition, one query for all names
  * looks for free locks: when a lock has expired, and every 5 s. So it also finds locks whose notification was lost,
  * because the releasing client died before it sent the notification, or because the notified client had died. The
- * clients that come next in the queue look sooner: when the lock is no longer reserved for the notified client.
+ * clients that come next in the queue look sooner: when the lock is no longer reserved for the notified client. A
+ * waiter that has missed its notification is no longer in the queue. The query finds that too, and the waiter asks again.
  *
  * <p>Without notifications, the same query runs more often. Its interval is a tenth of the time for which the latest
  * waiter has waited, between 5 ms and 1 s. So polling makes a wait longer by a tenth at most, and many clients that
@@ -177,9 +178,12 @@ final class Waiters implements AutoCloseable {
         Map<String, SqlRequest> first = new HashMap<>();
         for (SqlRequest each : waiting.values()) {
             LockRows.Taken lock = taken.get(each.name());
-            if (lock != null && lock.notified() != each.ticket()) {
+            if (lock != null && lock.hasForgotten(each)) {
+                each.setBusy(TIME_TO_TAKE);
+                each.wake();
+            } else if (lock != null) {
                 each.setBusy(lock.left());
-            } else if (names.contains(each.name())) { // also if the notification of this waiter was lost
+            } else if (names.contains(each.name())) {
                 each.setBusy(TIME_TO_TAKE);
                 first.merge(each.name(), each, (a, b) -> a.waitsSince() - b.waitsSince() <= 0 ? a : b);
             }

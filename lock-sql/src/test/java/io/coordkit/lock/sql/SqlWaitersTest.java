@@ -13,6 +13,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -84,6 +86,9 @@ class SqlWaitersTest {
                     .isPositive()
                     .isLessThanOrEqualTo((measured.dividedBy(Waiters.POLL_WITH_NOTIFICATIONS) + 1) * CLIENTS
                             + RELEASES * QUERIES_PER_RELEASE);
+            assertThat(polling.wakeUps)
+                    .as("wake-ups although the lock was never free")
+                    .hasValue(0);
             assertThat(pollingCost)
                     .isPositive()
                     .isLessThanOrEqualTo((measured.dividedBy(Waiters.LONGEST_POLL) + 1) * CLIENTS);
@@ -93,6 +98,7 @@ class SqlWaitersTest {
     /** Clients that wait for a lock that another one holds, with a data source in common. */
     private static final class Crowd implements AutoCloseable {
         private final WatchedDataSource statements = new WatchedDataSource();
+        private final AtomicInteger wakeUps = new AtomicInteger();
         private final HikariDataSource pool;
         private final List<LockBackend> clients = new ArrayList<>();
         private final List<Candidacy> requests = new ArrayList<>();
@@ -103,7 +109,7 @@ class SqlWaitersTest {
             for (int i = 0; i <= CLIENTS; i++) {
                 LockBackend client = new SqlLockBackend(SqlDatabase.open(source, "Lock database", () -> {}));
                 clients.add(client);
-                requests.add(client.stand("a", TTL, () -> {}));
+                requests.add(client.stand("a", TTL, wakeUps::incrementAndGet));
                 assertThat(answer(requests.get(i).request()))
                         .isInstanceOf(i == 0 ? Answer.Granted.class : Answer.Pending.class);
             }
@@ -158,6 +164,39 @@ class SqlWaitersTest {
                 CompletableFuture<Hold> next = client.mutex("a").acquireAsync(MAX_WAIT);
                 next.get(MAX_WAIT.dividedBy(2).toMillis(), TimeUnit.MILLISECONDS)
                         .close();
+            }
+        }
+    }
+
+    /** As above, but the waiter's client is so slow that the reservation ends, and another client takes the lock. */
+    @Test
+    void aWaiterThatHasMissedItsTurn_queuesAgain(PostgreSqlServer server) throws Exception {
+        TestDatabase database = new TestDatabase(server.createDatabase("missed"));
+        try (HikariDataSource pool = pool(database.url(), 12);
+                LockBackend backend = database.open()) {
+            Candidacy first = backend.stand("a", TTL, () -> {});
+            Candidacy second = backend.stand("a", TTL, () -> {});
+            assertThat(answer(first.request())).isInstanceOf(Answer.Granted.class);
+            CountDownLatch overtaken = new CountDownLatch(1);
+            WatchedDataSource late = new WatchedDataSource(sql -> {
+                if (sql.startsWith("LISTEN")) {
+                    first.abandon().toCompletableFuture().join();
+                    Patiently.await(
+                            "the end of the reservation",
+                            MAX_WAIT,
+                            () -> second.requestOnce().toCompletableFuture().join() instanceof Answer.Granted);
+                    overtaken.countDown();
+                }
+                return sql;
+            });
+            try (LockClient client = SqlLocks.using(late.over(pool))) {
+                CompletableFuture<Hold> next = client.mutex("a").acquireAsync(TTL);
+                assertThat(overtaken.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS))
+                        .isTrue();
+                Patiently.await(
+                        "the waiter is in the queue again", MAX_WAIT.dividedBy(2), () -> database.waiters("a") == 1);
+                answer(second.abandon());
+                answer(next).close();
             }
         }
     }

@@ -42,6 +42,15 @@ record TestDatabase(String url) {
         sql().useHandle(handle -> handle.execute("DELETE FROM coordkit_lock WHERE name = ?", SqlRequest.bytes(name)));
     }
 
+    /** The length of a lock's queue. Only for PostgreSQL. */
+    int waiters(String name) {
+        return sql().withHandle(handle -> handle.select(
+                        "SELECT cardinality(waiters) FROM coordkit_lock WHERE name = ?",
+                        (Object) SqlRequest.bytes(name))
+                .mapTo(Integer.class)
+                .one());
+    }
+
     /** The names of locks that are held or, on PostgreSQL, waited for. */
     List<String> used() {
         try (Handle handle = sql().open()) {
