@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.OldRows;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.sql.SqlSchema;
@@ -10,7 +11,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -84,9 +84,7 @@ final class OnePhaseOutcomes {
 
     /** Deletes outcomes that are older than the retention, and returns how many. */
     int purge(Connection connection, Duration retention) throws SQLException {
-        try (Statement delete = connection.createStatement()) {
-            return delete.executeUpdate("DELETE FROM " + TABLE + " WHERE decided_ms < " + dialect.nowMillis() + " - "
-                    + retention.toMillis());
-        }
+        return new OldRows(dialect, TABLE, "gid")
+                .deleteAll(connection, "decided_ms < " + dialect.nowMillis() + " - ?", retention.toMillis());
     }
 }

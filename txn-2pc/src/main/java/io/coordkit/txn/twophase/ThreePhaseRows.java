@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.OldRows;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.sql.SqlSchema;
@@ -15,8 +16,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.HandleCallback;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
@@ -118,9 +119,9 @@ final class ThreePhaseRows {
     }
 
     /** @throws TxnException if the database does not answer */
-    private <T> T ask(Function<Handle, T> question) {
+    private <T> T ask(HandleCallback<T, SQLException> question) {
         try {
-            return database.ask(connection -> question.apply(handle(connection)));
+            return database.ask(connection -> question.withHandle(handle(connection)));
         } catch (SQLException | JdbiException e) {
             throw new TxnException("Database '" + database.name() + "' did not answer: " + e.getMessage(), e);
         }
@@ -360,8 +361,8 @@ final class ThreePhaseRows {
      * for that long.
      */
     int purge(Duration retention) {
-        return ask(handle -> handle.execute(
-                "DELETE FROM " + TABLE + " WHERE state IN ('Y', 'N') AND decided_ms < " + dialect.nowMillis() + " - ?",
-                retention.toMillis()));
+        String old = "state IN ('Y', 'N') AND decided_ms < " + dialect.nowMillis() + " - ?";
+        OldRows rows = new OldRows(dialect, TABLE, "gid", "branch");
+        return ask(handle -> rows.deleteAll(handle.getConnection(), old, retention.toMillis()));
     }
 }

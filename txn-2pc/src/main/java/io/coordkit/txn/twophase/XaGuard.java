@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.OldRows;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.sql.SqlSchema;
@@ -9,7 +10,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -123,11 +123,8 @@ class XaGuard {
      * rows.
      */
     final int purge(Duration retention) throws SQLException {
-        return database.ask(connection -> {
-            try (Statement delete = connection.createStatement()) {
-                return delete.executeUpdate("DELETE FROM " + TABLE + " WHERE done_ms < " + dialect.nowMillis() + " - "
-                        + retention.toMillis());
-            }
-        });
+        OldRows rows = new OldRows(dialect, TABLE, "gid", "branch");
+        return database.ask(connection ->
+                rows.deleteAll(connection, "done_ms < " + dialect.nowMillis() + " - ?", retention.toMillis()));
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.OldRows;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.TxnOrigin;
@@ -17,17 +18,14 @@ final class ReservationTable {
     private final String participant;
     private final String now;
     private final String free;
-    private final String purge;
+    private final OldRows oldRows;
 
     ReservationTable(DatabaseKind dialect, String participant) {
         this.participant = participant;
         // On H2, each locked row costs the sweep one lock timeout.
         this.free = dialect.skipLocked().isEmpty() ? "" : " FOR UPDATE" + dialect.skipLocked();
         this.now = dialect.nowMillis();
-        this.purge = dialect.deleteSome(
-                GuardTable.NAME,
-                "participant = :participant AND state <> " + GuardRow.State.TRIED.code + " AND updated_ms < " + now
-                        + " - :retention");
+        this.oldRows = new OldRows(dialect, GuardTable.NAME, "gid", "branch");
     }
 
     /** The open reservations, oldest first. */
@@ -102,12 +100,9 @@ final class ReservationTable {
     }
 
     /** Deletes the rows of branches that ended at least that long ago. */
-    int purge(Handle handle, Duration retention, int limit) {
-        return handle.createUpdate(purge)
-                .bind("participant", participant)
-                .bind("retention", retention.toMillis())
-                .bind("limit", limit)
-                .execute();
+    int purge(Handle handle, Duration retention) throws SQLException {
+        String old = "participant = ? AND state <> " + GuardRow.State.TRIED.code + " AND updated_ms < " + now + " - ?";
+        return oldRows.deleteAll(handle.getConnection(), old, participant, retention.toMillis());
     }
 
     private static Reservation reservation(ResultSet rows) throws SQLException {

@@ -7,6 +7,7 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
 final class Sweeper {
     private static final Logger logger = LoggerFactory.getLogger(Sweeper.class);
     private static final int BATCH = 100;
-    private static final int PURGED_AT_ONCE = 1_000;
     private static final Duration PURGE_PAUSE = Duration.ofSeconds(10);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
@@ -122,12 +122,12 @@ final class Sweeper {
             logger.warn(
                     "Reservations could not be checked, next attempt in {} ms: {}", pause.toMillis(), e.getMessage());
         } finally {
-            start(); // before the purge, which may wait for a locked row
+            start(); // before the purge, which may take long
         }
         if (tidying.tryLock()) {
             try {
                 tidy();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | SQLException e) {
                 logger.warn(
                         "Rows of ended branches could not be deleted, next attempt in {}: {}",
                         PURGE_PAUSE,
@@ -156,7 +156,7 @@ final class Sweeper {
      * Reports branches in doubt and deletes old rows. This reads the rows of all ended branches, so it does not happen
      * with every sweep.
      */
-    private void tidy() {
+    private void tidy() throws SQLException {
         long now = scheduler.nanoTime();
         if (now - lastPurge >= PURGE_PAUSE.toNanos()) {
             lastPurge = now;
@@ -167,12 +167,7 @@ final class Sweeper {
                                     + " be done in part. The branch refuses all calls until an operator has checked it,"
                                     + " see \"Statements that commit\" in docs/transactions.md",
                             branch));
-            int purged = 0;
-            int lately;
-            do {
-                lately = jdbi.withHandle(handle -> table.purge(handle, retention, PURGED_AT_ONCE));
-                purged += lately;
-            } while (lately == PURGED_AT_ONCE);
+            int purged = jdbi.withHandle(handle -> table.purge(handle, retention));
             if (purged > 0) {
                 logger.info("{} rows of branches that ended {} ago were purged", purged, retention);
             }

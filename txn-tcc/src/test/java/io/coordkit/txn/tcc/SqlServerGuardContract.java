@@ -1,7 +1,10 @@
 package io.coordkit.txn.tcc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.sql.DatabaseKind;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -11,8 +14,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.statement.PreparedBatch;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 
 /** At the server's own isolation level, with 16 connections at once. */
 @SuppressWarnings("NullAway.Init") // startOn, before all tests
@@ -57,6 +63,32 @@ abstract class SqlServerGuardContract extends ParticipantContract {
                 .reservationTtl(Duration.ofSeconds(1))
                 .asks("home", inquiries)
                 .open();
+    }
+
+    /** A purge that waited for the locked row would keep new tries from inserting their rows on MySQL and MariaDB. */
+    @Test
+    void aPurge_doesNotWaitForALockedReservation() throws Exception {
+        int ended = 2_500;
+        try (Handle handle = Jdbi.open(pool)) {
+            PreparedBatch rows =
+                    handle.prepareBatch("INSERT INTO coordkit_tcc_guard (gid, branch, participant, state, epoch,"
+                            + " payload_hash, home, coordinator, deadline_ms, inquiries, seen, updated_ms)"
+                            + " VALUES ('Purged', ?, 'purging', ?, 1, '', 'home', 'first/1', 0, 0, 1, 1)");
+            for (int i = 0; i < ended; i++) {
+                rows.add("ended-" + i, GuardRow.State.CONFIRMED.code);
+            }
+            rows.add("locked", GuardRow.State.TRIED.code);
+            handle.useTransaction(same -> rows.execute());
+            ReservationTable table = new ReservationTable(DatabaseKind.of(handle.getConnection()), "purging");
+            Runnable unlock = lock("Purged", "locked");
+            try {
+                assertThat(table.purge(handle, Duration.ofDays(1))).isEqualTo(ended);
+            } finally {
+                unlock.run();
+            }
+            assertThat(handle.execute("DELETE FROM coordkit_tcc_guard WHERE gid = 'Purged'"))
+                    .isEqualTo(1);
+        }
     }
 
     @Override

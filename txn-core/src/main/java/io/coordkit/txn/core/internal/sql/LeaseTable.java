@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.OldRows;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.core.internal.Claim;
 import io.coordkit.txn.core.internal.CoordinatorId;
@@ -7,6 +8,7 @@ import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import io.coordkit.txn.spi.UnreadableEntryException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,6 +29,7 @@ public final class LeaseTable {
 
     private final String now;
     private final String passOver;
+    private final OldRows oldRows;
     private final String update;
     private final String alive;
     /**
@@ -43,6 +46,7 @@ public final class LeaseTable {
         kind = hasFacts ? "t.kind" : "NULL";
         now = dialect.nowMillis();
         passOver = dialect.skipLocked();
+        oldRows = new OldRows(dialect, NAME, "name");
         update = "UPDATE " + NAME + " SET start = :start, coordinator = :coordinator, until_ms = " + now
                 + " + :lease WHERE name = :name";
         alive = "SELECT 1 FROM " + NAME + " c WHERE c.coordinator = ";
@@ -191,10 +195,8 @@ public final class LeaseTable {
         }
     }
 
-    public void purge(Handle handle, Duration retention) {
-        handle.createUpdate("DELETE FROM " + NAME + " WHERE until_ms < " + now + " - :retention")
-                .bind("retention", retention.toMillis())
-                .execute();
+    public void purge(Handle handle, Duration retention) throws SQLException {
+        oldRows.deleteAll(handle.getConnection(), "until_ms < " + now + " - ?", retention.toMillis());
     }
 
     public Instant now(Handle handle) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.OldRows;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.AbortCode;
@@ -41,7 +42,7 @@ public final class LogTable {
     private final String insert;
     private final String insertImpatiently;
     private final String insertAfterWork;
-    private final String purge;
+    private final OldRows oldRows;
 
     /** @param hasFacts whether the table has the {@link FactColumns} */
     public LogTable(DatabaseKind dialect, boolean hasFacts) {
@@ -51,10 +52,7 @@ public final class LogTable {
         insert = insertFrom(this.dialect.oneRow(false), now);
         insertImpatiently = insertFrom(this.dialect.oneRow(true), now);
         insertAfterWork = insertFrom(this.dialect.oneRow(false), this.dialect.nowAfterWork(now));
-        purge = dialect.deleteSome(
-                NAME,
-                "(state = 4 OR (state = 3 AND note = '')) AND decided_ms < " + now + " - :retention AND deadline_ms < "
-                        + now);
+        oldRows = new OldRows(dialect, NAME, "gid");
     }
 
     private String insertFrom(String oneRow, String time) {
@@ -238,10 +236,9 @@ public final class LogTable {
                 .execute();
     }
 
-    public int purge(Handle handle, Duration retention, int limit) {
-        return handle.createUpdate(purge)
-                .bind("retention", retention.toMillis())
-                .bind("limit", limit)
-                .execute();
+    public int purge(Handle handle, Duration retention, int limit) throws SQLException {
+        String old =
+                "(state = 4 OR (state = 3 AND note = '')) AND decided_ms < " + now + " - ? AND deadline_ms < " + now;
+        return oldRows.deleteSome(handle.getConnection(), limit, old, retention.toMillis());
     }
 }
