@@ -13,8 +13,29 @@ is_pinned() {
     "$1" --version 2>/dev/null | grep -q "Apache Maven $version"
 }
 
-if command -v mvn >/dev/null && is_pinned mvn; then
-    exec mvn "$@"
+# Makes the build faster; see .mvn/SharedLinter.java. Maven would split a path with spaces, so then it does without.
+project=$(cd "$(dirname "$0")" && pwd)
+built=$project/.mvn/target
+mkdir -p "$built"
+if [ ! -e "$built/SharedLinter.class" ] || [ -n "$(find "$project/.mvn/SharedLinter.java" -newer "$built/SharedLinter.class")" ]; then
+    "${JAVA_HOME:+$JAVA_HOME/bin/}javac" --release 17 -d "$built/$$" "$project/.mvn/SharedLinter.java"
+    mv "$built/$$/SharedLinter.class" "$built" # another build may be reading it
+    rmdir "$built/$$"
+fi
+case $built in
+    *" "*) ;;
+    *) export MAVEN_OPTS="-Xbootclasspath/a:$built ${MAVEN_OPTS:-}" ;;
+esac
+
+# Asking Maven for its version starts a JVM, so the answer is kept as long as the program is the same.
+if on_path=$(command -v mvn); then
+    program=$(ls -lL "$on_path")
+    if [ "$program" = "$(cat "$built/maven-$version" 2>/dev/null)" ]; then
+        exec mvn "$@"
+    elif is_pinned mvn; then
+        echo "$program" >"$built/maven-$version"
+        exec mvn "$@"
+    fi
 fi
 fetch() {
     echo "mvnw: fetching Maven $version" >&2

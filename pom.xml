@@ -555,9 +555,12 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
+          <!-- Only then does the compiler use .mvn/SharedLinter.java. -->
+          <forceLegacyJavacApi>true</forceLegacyJavacApi>
           <compilerArgs>
-            <!-- classfile: Jdbi's classes name annotations that its users need not have. -->
-            <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+            <!-- classfile: Jdbi's classes name annotations that its users need not have. path: some modules have no classes. -->
+            <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
+            <arg>-XDprocloader=SharedLinter</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
