@@ -105,8 +105,12 @@
     <coordkit.servers>environment,processes,containers</coordkit.servers>
 
     <!-- Test JVMs run for a minute or so. With the second compiler they would need twice the processor time, so only long tests have it.
-    The same goes for the verification of classes. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm>
+    QuickJvm in coord-testkit has the same options, for the processes that tests start. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:+UseSerialGC -Xmn48m -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm>
+    <!-- For the files of tests and the data of their servers. -->
+    <test.directory>${java.io.tmpdir}</test.directory>
+    <!-- The number of JVMs for a module with long tests. It is 1 if all modules are tested. -->
+    <test.forks>2</test.forks>
     <!-- How many tests run at the same time in one JVM, of those that allow it. Each may have servers of its own. -->
     <test.at-once>4</test.at-once>
     <!-- In Turkish, "i" has another capital letter. This finds code that does not name its locale. -->
@@ -587,7 +591,7 @@
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-Xmx1g ${test.jvm} ${test.locale} -Duser.timezone=Asia/Karachi</argLine>
+          <argLine>-Xmx1g ${test.jvm} ${test.locale} -Duser.timezone=Asia/Karachi "-Djava.io.tmpdir=${test.directory}"</argLine>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>

@@ -17,7 +17,7 @@
     <module.name>io.coordkit.lock.memory</module.name>
     <!-- The faults that are planted in it mostly wait: many at once, while other modules have the processors. -->
     <test.at-once>8</test.at-once>
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>

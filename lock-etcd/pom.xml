@@ -16,7 +16,7 @@
   <properties>
     <module.name>io.coordkit.lock.etcd</module.name>
     <!-- The tests mostly wait: for TTLs, sessions and elections of a leader. -->
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>

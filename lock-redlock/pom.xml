@@ -15,9 +15,8 @@
 
   <properties>
     <module.name>io.coordkit.lock.redlock</module.name>
-    <!-- The tests mostly wait: for TTLs, and for nodes that may not vote yet. In JVMs of their own, so that each class
-         sees no other's threads, and shares no other's nodes, unless the environment tells of them. -->
-    <forkCount>2</forkCount>
+    <!-- The tests mostly wait: for TTLs, and for nodes that may not vote yet. -->
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>

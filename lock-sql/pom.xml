@@ -18,7 +18,7 @@
     <!-- This module is newer than the first release. -->
     <compatibility.skip>true</compatibility.skip>
     <!-- The tests mostly wait, for TTLs. -->
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>

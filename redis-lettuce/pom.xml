@@ -19,7 +19,7 @@
     <!-- That of Spring Boot 3.5, which also decides the version of Lettuce. -->
     <netty.version>4.1.122.Final</netty.version>
     <!-- The tests mostly wait: for TTLs, sessions and elections of a leader. -->
-    <forkCount>2</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencyManagement>

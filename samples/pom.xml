@@ -18,7 +18,7 @@
     <!-- Not in the parent's dependencyManagement, where it would replace the version of Spring Boot. -->
     <logback.version>1.6.8</logback.version>
     <module.name>io.coordkit.samples</module.name>
-    <!-- Three test classes at a time, because they mostly wait for processes to start. -->
+    <!-- Three test classes at a time, because this module would end last otherwise. -->
     <forkCount>3</forkCount>
   </properties>
 

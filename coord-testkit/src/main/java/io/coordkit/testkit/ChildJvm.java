@@ -18,22 +18,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Not thread-safe. The process ends in {@link #close()}.
  */
 public final class ChildJvm implements AutoCloseable {
-    /**
-     * Options for a quick start with little memory. They turn off the verification of classes, which would take a fifth
-     * of the start time.
-     */
-    private static final List<String> FAST_START = List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Xmx96m",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote");
-
-    /** In {@code make soak}, these processes run long enough for the second compiler. Otherwise it is a waste. */
-    private static final List<String> MORE_MEMORY = TestSize.isFull()
-            ? List.of("-Xmx256m")
-            : List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-
     private final Process process;
 
     private ChildJvm(Process process) {
@@ -42,7 +26,7 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Starts a main class in a JVM that starts quickly and has little memory. Its output goes to the given file. */
     public static ChildJvm start(Class<?> main, Path output, String... arguments) {
-        return start(builder(main, FAST_START, arguments).redirectOutput(output.toFile()));
+        return start(builder(main, QuickJvm.command("-Xmx96m"), arguments).redirectOutput(output.toFile()));
     }
 
     /**
@@ -50,7 +34,7 @@ public final class ChildJvm implements AutoCloseable {
      * more memory than one from {@link #start}. Its output, including errors, goes to the given file.
      */
     public static ChildJvm startOn(String classPath, Class<?> main, Path output, String... arguments) {
-        return start(builder(classPath, main, MORE_MEMORY, arguments)
+        return start(builder(classPath, main, withMoreMemory(), arguments)
                 .redirectOutput(output.toFile())
                 .redirectErrorStream(true));
     }
@@ -60,7 +44,15 @@ public final class ChildJvm implements AutoCloseable {
      * {@link #output()}.
      */
     public static ChildJvm startPiped(Class<?> main, String... arguments) {
-        return start(builder(main, MORE_MEMORY, arguments));
+        return start(builder(main, withMoreMemory(), arguments));
+    }
+
+    /** In {@code make soak}, these processes run long enough for the second compiler. */
+    private static List<String> withMoreMemory() {
+        return TestSize.isFull()
+                ? List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m")
+                : QuickJvm.command("-Xmx256m");
     }
 
     private static ChildJvm start(ProcessBuilder builder) {
@@ -71,14 +63,12 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
-    private static ProcessBuilder builder(Class<?> main, List<String> options, String... arguments) {
-        return builder(System.getProperty("java.class.path"), main, options, arguments);
+    private static ProcessBuilder builder(Class<?> main, List<String> jvm, String... arguments) {
+        return builder(System.getProperty("java.class.path"), main, jvm, arguments);
     }
 
-    private static ProcessBuilder builder(String classPath, Class<?> main, List<String> options, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options);
+    private static ProcessBuilder builder(String classPath, Class<?> main, List<String> jvm, String... arguments) {
+        List<String> command = new ArrayList<>(jvm);
         command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

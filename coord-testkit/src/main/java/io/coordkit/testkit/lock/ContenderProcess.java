@@ -1,5 +1,6 @@
 package io.coordkit.testkit.lock;
 
+import io.coordkit.testkit.QuickJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,20 +8,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Starts and controls a {@link Contender} in a JVM of its own. */
 final class ContenderProcess implements AutoCloseable {
-    /** Without the second compiler and the verification of classes, the start needs much less processor time. */
-    private static final List<String> QUICK_START = List.of(
-            "-Xmx96m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote");
-
     private final Process process;
     private final Path log;
 
@@ -30,10 +22,7 @@ final class ContenderProcess implements AutoCloseable {
     }
 
     static ContenderProcess start(String classPath, Path log, String... arguments) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java));
-        command.addAll(QUICK_START);
-        command.add(Contender.class.getName());
+        List<String> command = QuickJvm.command("-Xmx96m", Contender.class.getName());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("CLASSPATH", classPath);

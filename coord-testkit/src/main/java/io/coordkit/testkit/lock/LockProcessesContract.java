@@ -3,6 +3,7 @@ package io.coordkit.testkit.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.lock.LockJournal.Kind;
 import io.coordkit.testkit.lock.LockJournal.Line;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(Conformance.class)
 public abstract class LockProcessesContract {
     private static final int ENTRIES = 20;
-    private static final Duration POLL = Duration.ofMillis(5);
 
     @TempDir
     private Path directory;
@@ -118,10 +117,10 @@ public abstract class LockProcessesContract {
         return some.stream().map(each -> journal.entries(each.pid())).toList();
     }
 
-    private void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + patience().toNanos();
+    private void await(String what, BooleanSupplier condition) {
+        long began = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
+            if (System.nanoTime() - began > patience().toNanos()) {
                 throw new TooLate(
                         "Not within " + patience() + ": " + what + "; "
                                 + processes.stream()
@@ -129,7 +128,7 @@ public abstract class LockProcessesContract {
                                         .toList(),
                         null);
             }
-            TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+            Patiently.pause(began);
         }
     }
 }

@@ -87,7 +87,9 @@ public abstract class LockThreadsContract {
                 starter.start(() -> pass(number, starter, running));
             }
             assertThat(running.await(patience().toMillis(), TimeUnit.MILLISECONDS))
-                    .as("all threads are through; %s are not", running.getCount())
+                    .as(
+                            "all threads are through; %s are not; the first failure: %s",
+                            running.getCount(), failures.peek())
                     .isTrue();
             took = Duration.ofNanos(System.nanoTime() - start);
             pinned = recording.stop();

@@ -25,8 +25,13 @@ public final class MariaDbServer extends SqlServer {
     private static final Map<String, String> ENVIRONMENT =
             Map.of("MARIADB_ROOT_PASSWORD", PASSWORD, "MARIADB_INITDB_SKIP_TZINFO", "1");
 
-    private static final List<String> SIZES =
-            List.of("--skip-name-resolve", "--innodb-buffer-pool-size=32M", "--innodb-log-file-size=32M");
+    private static final List<String> SIZES = List.of(
+            "--skip-name-resolve",
+            "--innodb-buffer-pool-size=32M",
+            "--innodb-log-file-size=8M",
+            "--innodb-log-buffer-size=2M",
+            "--aria-pagecache-buffer-size=8M",
+            "--key-buffer-size=1M");
 
     private MariaDbServer(ServerHost host, int port, String credentials) {
         super(host, port, credentials);

@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,6 +19,7 @@ import java.util.regex.Pattern;
  */
 record ServerProgram(String name, String origin, String version) {
     private static final Pattern VERSION = Pattern.compile("\\d+(?:\\.\\d+)+");
+    private static final Map<List<String>, String> ANSWERS = new ConcurrentHashMap<>();
 
     /**
      * Describes a program. Runs a command to find out its version.
@@ -24,7 +27,7 @@ record ServerProgram(String name, String origin, String version) {
      * @param question the command, which prints the version
      */
     static ServerProgram asking(String name, String origin, List<String> question) {
-        return new ServerProgram(name, origin, version(output(question)));
+        return new ServerProgram(name, origin, version(answer(question)));
     }
 
     /**
@@ -34,7 +37,7 @@ record ServerProgram(String name, String origin, String version) {
      * @throws IllegalStateException if the program belongs to the other product
      */
     static void requireNot(String other, Path program) {
-        String output = output(List.of(program.toString(), "--version"));
+        String output = answer(List.of(program.toString(), "--version"));
         if (output.contains(other)) {
             throw new IllegalStateException(program + " is a " + other + ": " + output.strip());
         }
@@ -47,6 +50,11 @@ record ServerProgram(String name, String origin, String version) {
             throw new IllegalStateException("There is no version number in the answer: " + answer);
         }
         return version.group();
+    }
+
+    /** Runs each command only once, because tests start hundreds of servers. */
+    private static String answer(List<String> command) {
+        return ANSWERS.computeIfAbsent(List.copyOf(command), ServerProgram::output);
     }
 
     private static String output(List<String> command) {

@@ -35,6 +35,10 @@ public final class ZooKeeperServer extends HostedServer {
             "-Xmx256m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-Xmn16m",
+            "-XX:-UsePerfData",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
             "-Dzookeeper.forceSync=no",
             "-Dzookeeper.preAllocSize=256",
             "-Dznode.container.checkIntervalMs=1000");

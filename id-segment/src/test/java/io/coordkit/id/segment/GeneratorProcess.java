@@ -5,10 +5,10 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlRangeOptions;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.QuickJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
@@ -40,16 +40,8 @@ final class GeneratorProcess {
 
         /** Starts a process that uses generators with these arguments. */
         static Process start(List<Arguments> generators) throws IOException {
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx64m",
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UnlockDiagnosticVMOptions",
-                    "-XX:-BytecodeVerificationRemote", // takes a fifth of the start time
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    GeneratorProcess.class.getName()));
+            List<String> command = QuickJvm.command(
+                    "-Xmx64m", "-cp", System.getProperty("java.class.path"), GeneratorProcess.class.getName());
             generators.forEach(each -> command.addAll(each.words()));
             return new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)

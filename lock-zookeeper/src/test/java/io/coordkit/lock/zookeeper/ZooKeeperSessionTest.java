@@ -7,9 +7,9 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.QuickJvm;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.io.BufferedReader;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -75,16 +75,13 @@ class ZooKeeperSessionTest {
     @Test
     void killedProcess_blocksItsLocksForOneSession() throws Exception {
         Duration ttl = ofSeconds(24); // long enough for a process that has just started
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
+        Process process = new ProcessBuilder(QuickJvm.command(
                         "-cp",
                         System.getProperty("java.class.path"),
                         HoldForever.class.getName(),
                         uri(),
                         "orphan",
-                        ttl.toString())
+                        ttl.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (LockClient locks = ZooKeeperLocks.connect(uri(), ttl(ttl), CoordObserver.NONE);

@@ -8,6 +8,7 @@ import io.coordkit.samples.service.DbAccount;
 import io.coordkit.samples.service.LockChoice;
 import io.coordkit.samples.service.LockStore;
 import io.coordkit.samples.service.TxKind;
+import io.coordkit.testkit.QuickJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,14 +36,8 @@ final class Launched implements AutoCloseable {
     }
 
     static Launched start(Class<?> main, Path directory, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Duser.language=tr",
-                "-Duser.country=TR",
-                "-Duser.timezone=Asia/Karachi",
-                main.getName()));
+        List<String> command = QuickJvm.command(
+                "-Duser.language=tr", "-Duser.country=TR", "-Duser.timezone=Asia/Karachi", main.getName());
         command.addAll(List.of(arguments));
         try {
             Path out = Files.createTempFile(directory, main.getSimpleName(), ".out");

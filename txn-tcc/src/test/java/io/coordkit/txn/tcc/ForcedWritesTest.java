@@ -3,6 +3,7 @@ package io.coordkit.txn.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.testkit.QuickJvm;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
@@ -63,11 +64,8 @@ class ForcedWritesTest {
         Path trace = directory.resolve("trace-" + threads + "-" + transactions);
         List<String> command = new ArrayList<>(List.of(
                 "strace", "-f", "-qq", "-o", trace.toString(), "-e", "trace=fsync,fdatasync,sync_file_range,msync"));
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        command.addAll(QuickJvm.command(
                 "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 ForcedWritesProcess.class.getName(),
                 directory.resolve("log-" + threads + "-" + transactions).toString(),
                 Integer.toString(threads),

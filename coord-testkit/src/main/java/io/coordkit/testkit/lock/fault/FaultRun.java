@@ -1,6 +1,7 @@
 package io.coordkit.testkit.lock.fault;
 
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.lock.fault.GuardedResource.Order;
 import io.coordkit.testkit.server.TcpProxy;
@@ -25,7 +26,6 @@ public final class FaultRun implements AutoCloseable {
     private static final int WORKERS = 3;
     private static final int SETTLED = 5;
     private static final int LENIENT_TTLS = 10;
-    private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final FaultStore store;
@@ -288,10 +288,13 @@ public final class FaultRun implements AutoCloseable {
     }
 
     private static boolean becomesTrue(BooleanSupplier condition, Duration atMost) throws InterruptedException {
-        long deadline = System.nanoTime() + atMost.toNanos();
+        long began = System.nanoTime();
         boolean is = condition.getAsBoolean();
-        while (!is && System.nanoTime() - deadline < 0) {
-            TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+        while (!is && System.nanoTime() - began < atMost.toNanos()) {
+            Patiently.pause(began);
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             is = condition.getAsBoolean();
         }
         return is;

@@ -1,0 +1,34 @@
+package io.coordkit.testkit;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The command for a JVM that runs for a short time, and should need little processor time for its start. */
+public final class QuickJvm {
+    private static final List<String> OPTIONS = List.of(
+            "-XX:TieredStopAtLevel=1", // the second compiler pays only after minutes
+            "-XX:CompileThresholdScaling=0.2", // the first one is cheaper than the interpreter after a few calls
+            "-XX:+UseSerialGC",
+            "-Xmn16m", // the first use of each page of memory is expensive, above all in virtual machines
+            "-XX:-UsePerfData",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
+
+    private QuickJvm() {}
+
+    /**
+     * Returns a command that starts the Java of this process, with the same temporary directory. The caller may add to
+     * the list.
+     *
+     * @param arguments further options of the JVM, and then the main class
+     */
+    public static List<String> command(String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(OPTIONS);
+        command.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+}
