@@ -138,6 +138,14 @@ public final class GuardedParticipant implements BranchEndpoint {
 
     private BranchReply answer(BranchCall call) {
         long began = scheduler.nanoTime();
+        return reservations
+                .turns()
+                .run(call.gid(), call.branch(), RETRY_TIME, () -> answer(call, began))
+                .orElseThrow(() ->
+                        new ParticipantBusyException(call + ": an earlier call of this branch is still running", null));
+    }
+
+    private BranchReply answer(BranchCall call, long began) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return attempt == 1 ? carryOut(call) : inTurn(call);

@@ -19,6 +19,7 @@ final class ReservationTable {
     private final String now;
     private final String free;
     private final OldRows oldRows;
+    private final BranchTurns turns;
 
     ReservationTable(DatabaseKind dialect, String participant) {
         this.participant = participant;
@@ -26,6 +27,12 @@ final class ReservationTable {
         this.free = dialect.skipLocked().isEmpty() ? "" : " FOR UPDATE" + dialect.skipLocked();
         this.now = dialect.nowMillis();
         this.oldRows = new OldRows(dialect, GuardTable.NAME, "gid", "branch");
+        this.turns = new BranchTurns(dialect);
+    }
+
+    /** Whoever changes the row of a branch must do that through this object. */
+    BranchTurns turns() {
+        return turns;
     }
 
     /** The open reservations, oldest first. */

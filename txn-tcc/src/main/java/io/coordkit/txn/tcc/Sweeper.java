@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -174,10 +175,18 @@ final class Sweeper {
         }
     }
 
+    /** Does not wait for a running call of the branch, because that would delay all other reservations. */
+    private boolean postpone(Reservation reservation, Duration delay) {
+        Supplier<Boolean> update = () -> jdbi.inTransaction(handle -> table.postpone(handle, reservation, delay));
+        return table.turns()
+                .run(reservation.gid(), reservation.branch(), Duration.ZERO, update)
+                .orElse(false);
+    }
+
     private void inquire(Reservation reservation) {
         int attempt = reservation.inquiries() + 1;
         Duration delay = backoff.after(attempt);
-        if (!jdbi.inTransaction(handle -> table.postpone(handle, reservation, delay))) {
+        if (!postpone(reservation, delay)) {
             return;
         }
         InquiryEndpoint home = homes.get(reservation.origin().home());

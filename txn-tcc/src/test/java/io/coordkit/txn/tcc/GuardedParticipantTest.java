@@ -124,6 +124,30 @@ class GuardedParticipantTest {
         }
     }
 
+    /** H2 can damage a row that a transaction waits for; see {@link BranchTurns}. */
+    @Test
+    void secondCallOfABranch_waitsOutsideH2() throws Exception {
+        RolledBack business = new RolledBack(new SQLException("Deadlock found", "40001", 1213));
+        try (GuardedParticipant participant = guarded(business)) {
+            CompletableFuture<BranchReply> first = tried(participant, "stuck");
+            CompletableFuture<BranchReply> second;
+            try {
+                assertThat(business.stuck.await(20, TimeUnit.SECONDS)).isTrue();
+                second = tried(participant, "stuck");
+                assertThat(tried(participant, "another").get(20, TimeUnit.SECONDS))
+                        .isEqualTo(new BranchReply.Done());
+                Patiently.await(
+                        "only the first call has a connection",
+                        Duration.ofSeconds(1),
+                        () -> pool.getActiveConnections() == 1);
+            } finally {
+                business.free.complete(null);
+            }
+            assertThat(List.of(first.get(20, TimeUnit.SECONDS), second.get(20, TimeUnit.SECONDS)))
+                    .containsOnly(new BranchReply.Done());
+        }
+    }
+
     @Test
     void aDeadlockVictimThatH2TookForAnother_isContention() throws Exception {
         SQLException said = new SQLException(

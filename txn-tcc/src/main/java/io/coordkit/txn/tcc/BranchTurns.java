@@ -1,0 +1,69 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.sql.DatabaseKind;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Lets only one thread of a participant use the row of a branch at a time, if the database is H2. Thread-safe.
+ *
+ * <p>H2 can damage a row if one transaction rolls back while another one waits for that row. The row and its indexes
+ * then differ, and every later update of the row fails. A refused call rolls back, so two calls of one branch could
+ * block that branch for ever. This was seen with H2 2.4.240 and 2.5.252, for databases in a file. With other databases,
+ * the lock on the row is enough.
+ */
+final class BranchTurns {
+    private final boolean needed;
+    /** Has an entry for each branch that is in use. Its latch opens when the entry is removed. */
+    private final ConcurrentMap<Branch, CountDownLatch> inUse = new ConcurrentHashMap<>();
+
+    private record Branch(String gid, String id) {}
+
+    BranchTurns(DatabaseKind kind) {
+        needed = kind == DatabaseKind.H2;
+    }
+
+    /**
+     * Runs the work when no other thread uses the branch, and returns its result. Returns empty without running the
+     * work if the branch stays in use for {@code maxWait}, or if this thread is interrupted while it waits.
+     */
+    <T> Optional<T> run(String gid, String id, Duration maxWait, Supplier<T> work) {
+        if (!needed) {
+            return Optional.of(work.get());
+        }
+        Branch branch = new Branch(gid, id);
+        CountDownLatch ended = new CountDownLatch(1);
+        if (!take(branch, ended, maxWait)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(work.get());
+        } finally {
+            inUse.remove(branch);
+            ended.countDown();
+        }
+    }
+
+    private boolean take(Branch branch, CountDownLatch mine, Duration maxWait) {
+        long deadline = System.nanoTime() + maxWait.toNanos();
+        try {
+            while (true) {
+                CountDownLatch other = inUse.putIfAbsent(branch, mine);
+                if (other == null) {
+                    return true;
+                }
+                if (!other.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    return false;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
