@@ -6,6 +6,7 @@ import io.coordkit.samples.inventory.basket.Baskets;
 import io.coordkit.samples.proto.Line;
 import io.coordkit.samples.proto.ReserveRequest;
 import io.coordkit.samples.service.RefusalCodes;
+import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
@@ -46,7 +47,31 @@ final class Reservations implements TccParticipant<ReserveRequest> {
 
     @Override
     public void onTry(Handle handle, BranchCall call, ReserveRequest request) throws SQLException {
+        if (DatabaseKind.of(handle.getConnection()) == DatabaseKind.H2) {
+            requireStock(handle, request);
+        }
         take(handle, call, request, "RESERVED", "reserved");
+    }
+
+    /**
+     * Refuses an order for which the stock is too low, before any product's row is locked. A later refusal would roll
+     * back while a confirm may wait for that row, and H2 can then lose the change of the confirm.
+     */
+    private void requireStock(Handle handle, ReserveRequest request) {
+        for (Line line : request.getLinesList()) {
+            boolean tooLow = handle.select(
+                            "SELECT 1 FROM products WHERE sku = ? AND available < ?", line.getSku(), line.getQuantity())
+                    .mapTo(int.class)
+                    .findOne()
+                    .isPresent();
+            if (tooLow && !(hasBaskets && Baskets.holdUnitsFor(handle, request.getOrderNo()))) {
+                throw outOfStock(line);
+            }
+        }
+    }
+
+    private static RefusedException outOfStock(Line line) {
+        return new RefusedException(RefusalCodes.OUT_OF_STOCK, "out of stock: " + line.getSku());
     }
 
     /**
@@ -111,9 +136,7 @@ final class Reservations implements TccParticipant<ReserveRequest> {
                         + " + :quantity WHERE sku = :sku AND available >= :quantity");
         for (int i = 0; i < updated.length; i++) {
             if (updated[i] == 0) {
-                throw new RefusedException(
-                        RefusalCodes.OUT_OF_STOCK,
-                        "out of stock: " + lines.get(i).getSku());
+                throw outOfStock(lines.get(i));
             }
         }
     }

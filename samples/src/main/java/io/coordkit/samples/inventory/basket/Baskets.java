@@ -148,6 +148,11 @@ public final class Baskets {
                 .forEach(row -> giveBack(handle, row, Long.MAX_VALUE));
     }
 
+    /** Whether a basket holds units for this order. */
+    public static boolean holdUnitsFor(Handle handle, String orderNo) {
+        return !orderNo.isEmpty() && !rows(handle, "order_no = ?", orderNo).isEmpty();
+    }
+
     /** The units in all baskets, by SKU. */
     public static Map<String, Long> sums(Handle handle) {
         return handle.createQuery("SELECT sku, SUM(quantity) AS quantity FROM baskets GROUP BY sku")
