@@ -43,10 +43,14 @@ final class DataCleaner implements AutoCloseable {
         DataDirectory.removeAbandoned(Path.of(arguments[0]));
     }
 
-    /** Ends the cleaner and waits for its end. The cleaner deletes the directory only if no checkout uses it. */
+    /** The cleaner's process. When its input ends, it deletes the directory, unless a checkout uses that. */
+    Process process() {
+        return process;
+    }
+
+    /** Kills the cleaner, which may still be starting. A checkout that ends normally deletes its directory itself. */
     @Override
-    public void close() throws IOException {
-        process.getOutputStream().close();
-        PidFile.awaitEnd(process.toHandle());
+    public void close() {
+        process.destroyForcibly();
     }
 }

@@ -49,15 +49,20 @@ class DataDirectoryTest {
         DataCleaner cleaner = DataCleaner.of(data);
         // The end of a checkout's process releases its lock and closes the cleaner's input.
         data.close();
-        cleaner.close();
+        endInput(cleaner);
 
-        Launched.await(() -> !Files.exists(path)); // the cleaner may still be starting
+        assertThat(path).doesNotExist();
+    }
+
+    private static void endInput(DataCleaner cleaner) throws Exception {
+        cleaner.process().getOutputStream().close();
+        Launched.await(() -> !cleaner.process().isAlive());
     }
 
     @Test
     void directoryInUse_isKeptByItsCleaner() throws Exception {
         try (DataDirectory data = DataDirectory.temporary(InstantSource.system())) {
-            DataCleaner.of(data).close();
+            endInput(DataCleaner.of(data));
 
             assertThat(data.path()).isDirectory();
         }
