@@ -3,7 +3,10 @@ package io.coordkit.testkit;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
+import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.Mutex;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -34,6 +37,25 @@ public final class Patiently {
                     throw e;
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+
+    /**
+     * Does the same as {@link Mutex#tryAcquire(Duration)}. If the store does not answer during the wait, tries again for
+     * up to a minute. So a test can use a short wait to show that a lock is taken.
+     *
+     * @throws LockUnreachableException if the store does not answer in any of the waits
+     */
+    public static Optional<Hold> tryAcquire(Mutex mutex, Duration wait) throws InterruptedException {
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
+        while (true) {
+            try {
+                return mutex.tryAcquire(wait);
+            } catch (LockUnreachableException e) {
+                if (System.nanoTime() - end > 0) {
+                    throw e;
+                }
             }
         }
     }

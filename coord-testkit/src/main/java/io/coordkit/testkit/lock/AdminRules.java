@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
@@ -144,13 +145,22 @@ abstract class AdminRules extends SemaphoreRules {
         assertThatThrownBy(hold::check).isInstanceOf(LockLostException.class).hasMessageContaining(REASON);
         hold.close();
         long end = System.nanoTime() + patience().toNanos();
-        while (admin.inspect(name).isPresent()) { // the next holder's release may still be under way
+        while (!isKnownAsFree(admin)) { // the next holder's release may still be under way
             TooLate.check(end, "%s is free", name);
             TimeUnit.MILLISECONDS.sleep(10);
         }
         TimeUnit.MILLISECONDS.sleep(shortTtl().toMillis());
         beside.check();
         assertThat(admin.inspect(name + ":beside")).isPresent();
+    }
+
+    /** While a release has reached only some nodes of Redlock and another node is down, the state is unknown. */
+    private boolean isKnownAsFree(LockAdmin admin) throws InterruptedException {
+        try {
+            return admin.inspect(name).isEmpty();
+        } catch (BackendUnreachableException unknown) {
+            return false;
+        }
     }
 
     @Rule

@@ -11,6 +11,7 @@ import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -142,7 +143,9 @@ abstract class HoldingRules extends LockContract {
         Hold third = mine.acquire(patience());
         second.close();
         third.check();
-        assertThat(other.tryAcquire(A_WHILE)).as("close after a loss").isEmpty();
+        assertThat(Patiently.tryAcquire(other, A_WHILE))
+                .as("close after a loss")
+                .isEmpty();
     }
 
     @Rule

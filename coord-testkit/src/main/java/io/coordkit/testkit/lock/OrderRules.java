@@ -11,6 +11,7 @@ import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -112,11 +113,11 @@ abstract class OrderRules extends WaitingRules {
         for (int i = 0; i < WAITERS; i++) {
             leaving.add(mutex.acquireAsync(LONG_WAIT));
         }
-        assertThat(mutex.tryAcquire(A_WHILE))
+        assertThat(Patiently.tryAcquire(mutex, A_WHILE))
                 .as("while another client holds the lock")
                 .isEmpty();
         CompletableFuture<Hold> staying = mutex.acquireAsync(LONG_WAIT);
-        assertThat(mutex.tryAcquire(A_WHILE))
+        assertThat(Patiently.tryAcquire(mutex, A_WHILE))
                 .as("while another client holds the lock")
                 .isEmpty();
         leaving.forEach(each -> each.cancel(false));

@@ -101,7 +101,7 @@ abstract class ReadWriteRules extends FamilyRules {
             }
             assertThat(readers).allMatch(Hold::isHeld);
             assertThat(mine.write().tryAcquire()).as("a writer beside readers").isEmpty();
-            assertThat(other.write().tryAcquire(A_WHILE))
+            assertThat(Patiently.tryAcquire(other.write(), A_WHILE))
                     .as("a writer beside readers")
                     .isEmpty();
             readers.forEach(Hold::close);

@@ -12,6 +12,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TestCertificates;
@@ -109,7 +110,7 @@ public abstract class RedisSecurityCases {
                 LockClient other = open(CREDENTIALS, certificates().ca())) {
             Hold held = mine.mutex("a").acquire(MAX_WAIT);
             CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(MAX_WAIT);
-            assertThat(other.mutex("a").tryAcquire(ofMillis(500))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex("a"), ofMillis(500))).isEmpty();
             held.close();
             waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).close();
         }

@@ -10,6 +10,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import io.coordkit.testkit.TooLate;
 import java.time.Duration;
@@ -56,7 +57,7 @@ abstract class WaitingRules extends LossRules {
             }
         });
         waiter.start();
-        assertThat(other.tryAcquire(A_WHILE))
+        assertThat(Patiently.tryAcquire(other, A_WHILE))
                 .as("while another client holds the lock")
                 .isEmpty();
         waiter.interrupt();
@@ -75,7 +76,7 @@ abstract class WaitingRules extends LossRules {
         Mutex other = client(LONG_TTL).mutex(name);
         Hold held = mine.acquire(patience());
         CompletableFuture<Hold> waiting = other.acquireAsync(LONG_WAIT);
-        assertThat(other.tryAcquire(A_WHILE)).isEmpty();
+        assertThat(Patiently.tryAcquire(other, A_WHILE)).isEmpty();
         held.close();
         waiting.get(FAR_BELOW_ANY_POLLING.toMillis(), TimeUnit.MILLISECONDS).close();
     }
@@ -86,7 +87,7 @@ abstract class WaitingRules extends LossRules {
         Candidacy first = backend().stand(name, LONG_TTL, () -> {});
         assertThat(answer(first.request())).isInstanceOf(Answer.Pending.class);
         CompletableFuture<Hold> second = client(LONG_TTL).mutex(name).acquireAsync(LONG_WAIT);
-        assertThat(client(LONG_TTL).mutex(name).tryAcquire(A_WHILE)).isEmpty();
+        assertThat(Patiently.tryAcquire(client(LONG_TTL).mutex(name), A_WHILE)).isEmpty();
         held.close();
         answer(first.abandon());
         second.get(FAR_BELOW_ANY_POLLING.toMillis(), TimeUnit.MILLISECONDS).close();
@@ -97,7 +98,7 @@ abstract class WaitingRules extends LossRules {
         Mutex other = client(LONG_TTL).mutex(name);
         Hold held = client(LONG_TTL).mutex(name).acquire(patience());
         CompletableFuture<Hold> waiting = other.acquireAsync(LONG_WAIT);
-        assertThat(other.tryAcquire(ofMillis(300))).isEmpty();
+        assertThat(Patiently.tryAcquire(other, ofMillis(300))).isEmpty();
         Candidacy shortLived = backend().stand(name, shortTtl(), () -> {});
         assertThat(answer(shortLived.request())).isInstanceOf(Answer.Pending.class);
         TimeUnit.NANOSECONDS.sleep(shortTtl().multipliedBy(2).toNanos()); // no request is repeated meanwhile

@@ -8,6 +8,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,8 @@ class EtcdClusterTest {
                         before = hold.token();
                     }
                 }
-                assertThat(other.mutex("held").tryAcquire(ofSeconds(1))).isEmpty();
+                assertThat(Patiently.tryAcquire(other.mutex("held"), ofSeconds(1)))
+                        .isEmpty();
                 held.check();
                 member.restart();
             }

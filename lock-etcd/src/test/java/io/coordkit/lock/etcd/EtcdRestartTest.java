@@ -9,6 +9,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,7 @@ class EtcdRestartTest {
                 LockClient other = connect(ofSeconds(60))) {
             Hold held = patient.mutex("sku").acquire(PATIENCE);
             CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
-            assertThat(other.mutex("sku").tryAcquire(ofSeconds(1))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex("sku"), ofSeconds(1))).isEmpty();
             server.kill9();
             server.restart();
             held.check();
@@ -85,7 +86,7 @@ class EtcdRestartTest {
             CountDownLatch lost = new CountDownLatch(1);
             held.onLost(lost::countDown);
             CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
-            assertThat(other.mutex("sku").tryAcquire(ofSeconds(1))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex("sku"), ofSeconds(1))).isEmpty();
             server.kill9();
             server.restartEmpty();
             assertThat(lost.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();

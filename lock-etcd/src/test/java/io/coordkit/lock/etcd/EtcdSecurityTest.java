@@ -83,7 +83,7 @@ class EtcdSecurityTest {
             assertThat(others.mutex("a").tryAcquire()).isEmpty();
             Hold busy = locks.mutex("b").acquire(PATIENCE);
             CompletableFuture<Hold> waiting = others.mutex("b").acquireAsync(PATIENCE);
-            assertThat(others.mutex("b").tryAcquire(ofMillis(500))).isEmpty();
+            assertThat(Patiently.tryAcquire(others.mutex("b"), ofMillis(500))).isEmpty();
             busy.close();
             waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
         }

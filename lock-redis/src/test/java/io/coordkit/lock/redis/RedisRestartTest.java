@@ -10,6 +10,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +78,7 @@ class RedisRestartTest {
                 RedisLocks.connect(server.uri(), LockOptions.DEFAULTS.withTtl(TTL), CoordObserver.NONE)) {
             Hold held = client.mutex("sku").acquire(PATIENCE);
             CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
-            assertThat(other.mutex("sku").tryAcquire(ofMillis(200))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex("sku"), ofMillis(200))).isEmpty();
             server.kill9();
             server.restart();
             try (Hold next = waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {

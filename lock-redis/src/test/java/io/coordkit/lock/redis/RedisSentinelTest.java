@@ -43,7 +43,8 @@ class RedisSentinelTest {
             CountDownLatch expired = new CountDownLatch(1);
             expiring.onLost(expired::countDown);
             CompletableFuture<Hold> waiting = others.mutex("expiring").acquireAsync(PATIENCE);
-            assertThat(others.mutex("expiring").tryAcquire(ofMillis(500))).isEmpty();
+            assertThat(Patiently.tryAcquire(others.mutex("expiring"), ofMillis(500)))
+                    .isEmpty();
             await("the replicas have it", () -> replicas.stream().allMatch(replica -> has(replica, "kept")));
 
             replicas.forEach(RedisServer::pause);

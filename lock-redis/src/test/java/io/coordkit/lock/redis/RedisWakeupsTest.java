@@ -14,6 +14,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisAddress.Topology;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
 import java.time.Duration;
@@ -160,7 +161,7 @@ class RedisWakeupsTest {
     /** A waiter whose request has reached Redis: a later request of the same client has been answered. */
     private static CompletableFuture<Hold> waiter(LockClient client, String name) throws InterruptedException {
         CompletableFuture<Hold> waiting = client.mutex(name).acquireAsync(LONG_TTL);
-        assertThat(client.mutex(name).tryAcquire(ofMillis(500))).isEmpty();
+        assertThat(Patiently.tryAcquire(client.mutex(name), ofMillis(500))).isEmpty();
         return waiting;
     }
 }

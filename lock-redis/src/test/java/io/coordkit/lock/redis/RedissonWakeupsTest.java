@@ -10,6 +10,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.redisson.internal.RedissonConnection;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisSentinels;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
@@ -145,7 +146,7 @@ class RedissonWakeupsTest {
     /** A waiter whose request has reached Redis: a later request of the same client has been answered. */
     private static CompletableFuture<Hold> waiter(LockClient client, String name) throws InterruptedException {
         CompletableFuture<Hold> waiting = client.mutex(name).acquireAsync(LONG_TTL);
-        assertThat(client.mutex(name).tryAcquire(ofMillis(500))).isEmpty();
+        assertThat(Patiently.tryAcquire(client.mutex(name), ofMillis(500))).isEmpty();
         return waiting;
     }
 }

@@ -11,6 +11,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,7 @@ class ZooKeeperRestartTest {
         try (LockClient other = connect()) {
             Hold held = client.mutex("sku").acquire(PATIENCE);
             CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
-            assertThat(other.mutex("sku").tryAcquire(ofMillis(200))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex("sku"), ofMillis(200))).isEmpty();
             server.kill9();
             server.restart();
             held.close();

@@ -19,6 +19,7 @@ import io.coordkit.lock.redlock.RedlockLocks;
 import io.coordkit.lock.redlock.RedlockOptions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.RedisAccess;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisCluster;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
@@ -85,7 +86,8 @@ class LettuceRedisTest {
                 LockClient other = locks(two)) {
             Hold held = mine.mutex(name).acquire(PATIENCE);
             CompletableFuture<Hold> waiting = other.mutex(name).acquireAsync(LONG_TTL);
-            assertThat(other.mutex(name).tryAcquire(Duration.ofMillis(500))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex(name), Duration.ofMillis(500)))
+                    .isEmpty();
             held.close();
             try (Hold next = waiting.get(FAR_BELOW_ANY_POLLING.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(next.token()).isGreaterThan(held.token());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.checkout.CheckoutMain;
 import io.coordkit.samples.service.Program;
+import io.coordkit.testkit.TooLate;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -30,9 +31,12 @@ class ScenariosTest {
         int exit = ScenarioCommand.run(List.of(scenario), out);
         if (exit != 0) {
             // Orders have short time limits. If the machine stands still for seconds, an order can miss them.
-            System.out.println("Repeating a scenario that has failed: " + printed());
+            String first = printed();
             bytes.reset();
             exit = ScenarioCommand.run(List.of(scenario), out);
+            if (exit == 0) {
+                throw new TooLate("The scenario passed only at the second try: " + first, null);
+            }
         }
 
         assertThat(exit).as(printed()).isZero();
