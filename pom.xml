@@ -105,8 +105,10 @@
     <coordkit.servers>environment,processes,containers</coordkit.servers>
 
     <!-- Test JVMs run for a minute or so. With the second compiler they would need twice the processor time, so only long tests have it.
-    QuickJvm in coord-testkit has the same options, for the processes that tests start. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:+UseSerialGC -Xmn48m -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm>
+    QuickJvm in coord-testkit has such options, for the processes that tests start. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:C1MaxInlineSize=12 -XX:+UseSerialGC -Xmn48m -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm>
+    <!-- The option for large pages of memory. scripts/run-tests sets it on machines that have them. -->
+    <test.pages />
     <!-- For the files of tests and the data of their servers. -->
     <test.directory>${java.io.tmpdir}</test.directory>
     <!-- The number of JVMs for a module with long tests. It is 1 if all modules are tested. -->
@@ -121,7 +123,7 @@
 
     <!-- The JUnit tags to run; see docs/contributors/tests.md. -->
     <test.groups />
-    <test.excludedGroups>soak,conformance,topology</test.excludedGroups>
+    <test.excludedGroups>soak,conformance,topology,variant</test.excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -445,7 +447,9 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <argLine>${test.jvm} ${test.pages}</argLine>
             <systemPropertyVariables>
+              <coordkit.pages>${test.pages}</coordkit.pages>
               <coordkit.version>${project.version}</coordkit.version>
               <coordkit.servers>${coordkit.servers}</coordkit.servers>
             </systemPropertyVariables>
@@ -591,7 +595,7 @@
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-Xmx1g ${test.jvm} ${test.locale} -Duser.timezone=Asia/Karachi "-Djava.io.tmpdir=${test.directory}"</argLine>
+          <argLine>-Xmx1g ${test.jvm} ${test.pages} ${test.locale} -Duser.timezone=Asia/Karachi "-Djava.io.tmpdir=${test.directory}"</argLine>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -603,6 +607,7 @@
             <!-- A killed process may have children that still write to its directory. That is logged, but does not fail the test. -->
             <junit.jupiter.tempdir.deletion.strategy.default>org.junit.jupiter.api.io.TempDirDeletionStrategy$IgnoreFailures</junit.jupiter.tempdir.deletion.strategy.default>
             <coordkit.servers>${coordkit.servers}</coordkit.servers>
+            <coordkit.pages>${test.pages}</coordkit.pages>
           </systemPropertyVariables>
         </configuration>
       </plugin>

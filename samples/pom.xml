@@ -18,8 +18,7 @@
     <!-- Not in the parent's dependencyManagement, where it would replace the version of Spring Boot. -->
     <logback.version>1.6.8</logback.version>
     <module.name>io.coordkit.samples</module.name>
-    <!-- Three test classes at a time, because this module would end last otherwise. -->
-    <forkCount>3</forkCount>
+    <forkCount>${test.forks}</forkCount>
   </properties>
 
   <dependencies>
@@ -213,6 +212,15 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <coordkit.samples.jvm>${test.jvm} ${test.pages}</coordkit.samples.jvm>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

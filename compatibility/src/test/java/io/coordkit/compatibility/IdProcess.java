@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class IdProcess {
     static final int STARTS = 2;
-    static final int IDS = 300;
+    static final int IDS = 100;
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(200);

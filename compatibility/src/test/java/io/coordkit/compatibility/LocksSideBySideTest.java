@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Processes of the released and the current version exclude each other. One of them is killed while it holds a lock.
@@ -63,6 +64,7 @@ class LocksSideBySideTest {
     }
 
     @Nested
+    @Tag("topology")
     class OnRedisClusterWithTwoLibraries extends ThreeKinds {
         OnRedisClusterWithTwoLibraries() {
             super(1);

@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.testkit.QuickJvm;
 import io.coordkit.testkit.server.RedisServer;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -38,8 +39,6 @@ class OutsideProjectIT {
     private static final Pattern ARTIFACT =
             Pattern.compile("(io\\.netty|io\\.grpc|com\\.google\\.protobuf):(?!netty-tcnative)[a-z0-9-]+:jar:"
                     + "(?:[a-z0-9_-]+:)?([0-9][^:]*):");
-    /** These processes run for seconds. The second compiler would only cost them time. */
-    private static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     private static final Pattern DOWNLOADED = Pattern.compile("\\.(pom|jar|exe)$");
 
@@ -238,11 +237,9 @@ class OutsideProjectIT {
         String classPath =
                 Files.readString(project(project).resolve("classpath")).strip();
         try (RedisServer redis = RedisServer.start()) {
-            List<String> command = new ArrayList<>();
-            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.addAll(QUICK_START);
-            command.addAll(List.of("-cp", "target/classes:" + classPath, "outside.Main", redis.uri()));
-            return run(project(project), command);
+            return run(
+                    project(project),
+                    QuickJvm.command("-cp", "target/classes:" + classPath, "outside.Main", redis.uri()));
         }
     }
 
@@ -279,7 +276,7 @@ class OutsideProjectIT {
                 .directory(project.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        builder.environment().merge("JDK_JAVA_OPTIONS", String.join(" ", QUICK_START), "%s %s"::formatted);
+        builder.environment().merge("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", "%s %s"::formatted);
         Process process = builder.start();
         assertThat(process.waitFor(9, TimeUnit.MINUTES)).as("%s ended", command).isTrue();
         String text = Files.readString(output);

@@ -39,7 +39,7 @@ class SampleTest {
     /** The kinds of transactions, and the version of the sample that continues on the current modules. */
     private static List<Arguments> upgrades() {
         return TestSize.everyNth(
-                3,
+                4,
                 0,
                 List.of(
                         Arguments.of("tcc", "current"),

@@ -69,6 +69,7 @@ public final class ChildJvm implements AutoCloseable {
 
     private static ProcessBuilder builder(String classPath, Class<?> main, List<String> jvm, String... arguments) {
         List<String> command = new ArrayList<>(jvm);
+        command.add("-Dcoordkit.full=" + TestSize.isFull());
         command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -9,11 +9,16 @@ public final class QuickJvm {
     private static final List<String> OPTIONS = List.of(
             "-XX:TieredStopAtLevel=1", // the second compiler pays only after minutes
             "-XX:CompileThresholdScaling=0.2", // the first one is cheaper than the interpreter after a few calls
+            "-XX:C1MaxInlineSize=12", // it then compiles fewer methods several times
             "-XX:+UseSerialGC",
             "-Xmn16m", // the first use of each page of memory is expensive, above all in virtual machines
             "-XX:-UsePerfData",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
+
+    /** Set by {@code scripts/run-tests}. On other machines, the option would cause a warning or an error. */
+    private static final boolean HAS_LARGE_PAGES =
+            !System.getProperty("coordkit.pages", "").isEmpty();
 
     private QuickJvm() {}
 
@@ -27,6 +32,9 @@ public final class QuickJvm {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
+        if (HAS_LARGE_PAGES) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
         command.add("-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"));
         command.addAll(List.of(arguments));
         return command;

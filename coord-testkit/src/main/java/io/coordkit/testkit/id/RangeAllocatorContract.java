@@ -9,6 +9,7 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public abstract class RangeAllocatorContract {
     private static final int ALLOCATORS = 3;
     private static final int THREADS_EACH = 3;
-    private static final int RANGES_EACH = 60;
+    private static final int RANGES_EACH = TestSize.of(20, 60);
     private static final int IN_TURN = 12;
     private static final Duration RECOVERY = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(20);

@@ -16,8 +16,9 @@ import java.util.List;
 final class PostgreSqlData {
     private static final String OWNER = "postgres";
     private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
-    private static final List<String> FORMAT = List.of(
-            "--username=" + PostgreSqlServer.USER, "--auth=password", "--encoding=UTF8", "--no-locale", "--no-sync");
+    /** The default method to check passwords, SCRAM, would take most of the processor time of a short connection. */
+    private static final List<String> FORMAT =
+            List.of("--username=" + PostgreSqlServer.USER, "--auth=md5", "--encoding=UTF8", "--no-locale", "--no-sync");
 
     private PostgreSqlData() {}
 

@@ -35,6 +35,7 @@ public final class ZooKeeperServer extends HostedServer {
             "-Xmx256m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-XX:C1MaxInlineSize=12",
             "-Xmn16m",
             "-XX:-UsePerfData",
             "-XX:+UnlockDiagnosticVMOptions",

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.txn.ParticipantContract.EarlyCommit;
 import io.coordkit.txn.ParticipantBusyException;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
  */
 abstract class ParticipantFixture {
     private static final Duration MAX_WAIT = Duration.ofSeconds(60);
-    static final int ROUNDS = 30;
+    static final int ROUNDS = TestSize.of(12, 30);
 
     final String gid = "Contract-" + UUID.randomUUID();
     /** The answers to the participant's inquiries, by the id of the branch. */
@@ -132,7 +133,9 @@ abstract class ParticipantFixture {
                 if (!tried || !(e.getCause() instanceof ParticipantBusyException)) {
                     throw e;
                 }
-                TooLate.check(end, "an answer to %s", call);
+                if (System.nanoTime() - end > 0) {
+                    throw new TooLate("Not in time: an answer to " + call, e.getCause());
+                }
             }
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.segment.GeneratorProcess.Arguments;
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.MariaDbServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,10 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks every id that several processes issue. */
 class IdsAmongProcessesTest {
-    private static final int PROCESSES = 4;
+    private static final int PROCESSES = TestSize.of(2, 4);
     private static final int THREADS = 8;
     private static final int KILL_STEP = 100;
-    private static final int LANES = 5;
+    private static final int LANES = TestSize.of(3, 5);
     private static MariaDbServer server;
 
     @TempDir
@@ -60,7 +61,7 @@ class IdsAmongProcessesTest {
     }
 
     @Test
-    void millionIds_ofFourProcesses_areAllDifferent_inEachMode() throws Exception {
+    void millionIds_ofSeveralProcesses_areAllDifferent_inEachMode() throws Exception {
         issue(1_000_000, Duration.ofMinutes(4));
     }
 
@@ -110,7 +111,7 @@ class IdsAmongProcessesTest {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void killedGenerators_repeatNoId_andLoseAtMostTheirReservedIds() throws Exception {
-        kill(5);
+        kill(LANES);
     }
 
     @Test

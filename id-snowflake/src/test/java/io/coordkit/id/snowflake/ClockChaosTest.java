@@ -3,6 +3,7 @@ package io.coordkit.id.snowflake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.testkit.TestSize;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
  * sets the number of simulations.
  */
 class ClockChaosTest {
-    private static final long SEEDS = Long.getLong("coordkit.ids.chaos.seeds", 100_000);
+    private static final long SEEDS = Long.getLong("coordkit.ids.chaos.seeds", TestSize.of(10_000, 100_000));
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)

@@ -4,6 +4,7 @@ import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseSource;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseHoarder {
     private static final int THREADS = 4;
+    private static final int RENEWALS_PER_WINDOW = 10;
 
     private LeaseHoarder() {}
 
@@ -41,6 +43,7 @@ final class LeaseHoarder {
                     leases[i] = null;
                 }
             }
+            LockSupport.parkNanos(window.dividedBy(RENEWALS_PER_WINDOW).toNanos());
         }
     }
 }

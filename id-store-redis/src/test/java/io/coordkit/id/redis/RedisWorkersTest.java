@@ -16,6 +16,8 @@ import io.coordkit.id.WorkerWindow;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.RedisServer;
@@ -42,13 +44,13 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 
 class RedisWorkersTest {
-    private static final int ALL = 1_024;
+    private static final int ALL = TestSize.of(64, 1_024);
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void numbersOfKilledProcesses_areFreeAfterTheirWindow(@TempDir Path directory) throws Exception {
-        Duration window = Duration.ofSeconds(30);
+        Duration window = Duration.ofSeconds(TestSize.of(10, 30));
         try (RedisServer server = RedisServer.start();
                 WorkerLeaseSource source = RedisIds.workers(server.uri())) {
             List<ChildJvm> hoarders = Stream.of("one", "other")
@@ -62,16 +64,18 @@ class RedisWorkersTest {
                             window.toString()))
                     .toList();
             try {
-                await(() -> isRefused(source, window), "the last number to be taken");
+                Patiently.await("the last number is taken", MAX_WAIT, () -> isRefused(source, window));
             } finally {
                 hoarders.forEach(ChildJvm::kill9);
             }
             long killed = System.nanoTime();
             Set<Integer> free = new TreeSet<>();
-            await(() -> take(source, window, free), "a free number");
+            Patiently.await("a number is free", MAX_WAIT, () -> take(source, window, free));
             System.out.printf("A number was free %d ms after the kill%n", (System.nanoTime() - killed) / 1_000_000);
             while (free.size() < ALL) { // or until the test's own timeout
-                take(source, window, free);
+                if (!take(source, window, free)) {
+                    Patiently.pause(killed);
+                }
             }
             assertThat(free)
                     .containsExactlyElementsOf(IntStream.range(0, ALL).boxed().toList());
@@ -84,7 +88,7 @@ class RedisWorkersTest {
             source.acquire("order", ALL, window).release(Instant.EPOCH);
             return false;
         } catch (IdUnavailableException refusal) {
-            assertThat(refusal).hasMessageContainingAll("all 1024", "redis", "layout");
+            assertThat(refusal).hasMessageContainingAll("all " + ALL, "redis", "layout");
             return true;
         }
     }

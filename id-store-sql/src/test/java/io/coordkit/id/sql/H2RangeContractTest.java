@@ -8,6 +8,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Properties;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,11 +18,25 @@ class H2RangeContractTest {
     private abstract static class OnH2 extends RangeAllocatorContract {
         private final SqlRangeTable table;
 
+        @SuppressWarnings("NullAway.Init") // keepOpen, before each test
+        private Connection idle;
+
         @TempDir
         private Path directory = Path.of("unset");
 
         private OnH2(SqlRangeTable table) {
             this.table = table;
+        }
+
+        /** Without an open connection, H2 would close its file and open it again for each range. */
+        @BeforeEach
+        void keepOpen() throws SQLException {
+            idle = DriverManager.getConnection(url());
+        }
+
+        @AfterEach
+        void closeFile() throws SQLException {
+            idle.close();
         }
 
         @Override
@@ -30,7 +46,6 @@ class H2RangeContractTest {
 
         @Override
         protected RangeAllocator openWith(String wrongPassword) {
-            open().close(); // the first user sets the password
             return SqlRangeAllocator.connect(
                     url() + ";PASSWORD=" + wrongPassword, new Properties(), SqlRangeOptions.DEFAULTS);
         }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SeveralProcessesTest {
     private static final int PROCESSES = 3;
     private static final int THREADS = 2;
-    private static final int RANGES = TestSize.of(50, 150);
+    private static final int RANGES = TestSize.of(20, 150);
     private static final int KILLS = 2;
     private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static MariaDbServer server;

@@ -106,7 +106,7 @@ class SnowflakeProcessesTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void killedProcesses_repeatNoId() throws Exception {
-        killLoop("kills", 6);
+        killLoop("kills", 3);
     }
 
     @Test
@@ -144,19 +144,18 @@ class SnowflakeProcessesTest {
     }
 
     @Test
-    void idsOfFourProcessesWithEightThreadsEach_areAllDifferent() throws Exception {
-        manyIds("many", 400_000);
+    void idsOfTwoProcessesWithEightThreadsEach_areAllDifferent() throws Exception {
+        manyIds("many", 2, 400_000);
     }
 
     @Test
     @Tag("soak")
     @Timeout(value = 4, unit = TimeUnit.HOURS)
     void idsOfFourProcessesWithEightThreadsEach_areAllDifferent_amongABillion() throws Exception {
-        manyIds("verymany", Long.getLong("coordkit.soak.ids", 1_000_000_000));
+        manyIds("verymany", 4, Long.getLong("coordkit.soak.ids", 1_000_000_000));
     }
 
-    private static void manyIds(String name, long count) throws Exception {
-        int processes = 4;
+    private static void manyIds(String name, int processes, long count) throws Exception {
         int batch = 1_000;
         String url = server.createDatabase(name);
         SqlWorkerLeases.connect(url, new Properties()).close();

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** A cluster with a user for locks, whose servers also use TLS among each other. */
+@Tag("topology")
 class RedisClusterSecurityTest extends RedisSecurityCases {
     private static RedisCluster cluster;
 

@@ -8,8 +8,10 @@ import io.coordkit.testkit.server.RedisSentinels;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Three Redis servers with three sentinels, which tell the clients the current primary. */
+@Tag("topology")
 class RedisSentinelFaultTest extends LockFaultSuite {
     /** The time that sentinels need to agree and to promote a replica. They wait five seconds for a server's answer. */
     private static final Duration FAILOVER = Duration.ofSeconds(10);

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A primary with a user for locks, and sentinels that admit only a user of their own. */
+@Tag("topology")
 class RedisSentinelSecurityTest extends RedisSecurityCases {
     private static final String SENTINEL_PASSWORD = "of-sentinels";
 

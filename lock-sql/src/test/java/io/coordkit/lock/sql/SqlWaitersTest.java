@@ -14,6 +14,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** What waiting costs the database, and how waiters hear of a release if a notification does not help them. */
 @CoordkitServers
 class SqlWaitersTest {
-    private static final int CLIENTS = 100;
+    private static final int CLIENTS = TestSize.of(25, 100);
     /** Nothing renews the requests of these tests, so their TTL is longer than any test. */
     private static final Duration TTL = Duration.ofMinutes(10);
 
@@ -61,7 +62,7 @@ class SqlWaitersTest {
     }
 
     @Test
-    void aHundredWaitingClients_costFewQueries(PostgreSqlServer postgreSql, MariaDbServer mariaDb) throws Exception {
+    void manyWaitingClients_costFewQueries(PostgreSqlServer postgreSql, MariaDbServer mariaDb) throws Exception {
         try (Crowd notified = new Crowd(postgreSql);
                 Crowd polling = new Crowd(mariaDb)) {
             Thread.sleep(LONG_WAIT.toMillis());

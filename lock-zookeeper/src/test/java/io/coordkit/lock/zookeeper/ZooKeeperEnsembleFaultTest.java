@@ -6,8 +6,10 @@ import io.coordkit.testkit.lock.fault.LockFaultSuite;
 import io.coordkit.testkit.lock.fault.LockFaults;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Three members. */
+@Tag("topology")
 class ZooKeeperEnsembleFaultTest extends LockFaultSuite {
 
     @Override

@@ -12,6 +12,8 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TestCertificates;
@@ -72,7 +74,7 @@ class ZooKeeperSecurityTest {
                 LockClient other = open("locks:" + ESCAPED, certificates.ca())) {
             Hold held = mine.mutex("a").acquire(PATIENCE);
             CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(PATIENCE);
-            assertThat(other.mutex("a").tryAcquire(ofMillis(500))).isEmpty();
+            assertThat(Patiently.tryAcquire(other.mutex("a"), ofMillis(500))).isEmpty();
             held.close();
             waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
         }
@@ -91,7 +93,7 @@ class ZooKeeperSecurityTest {
                 LockClient locks = open("zks://127.0.0.1:" + port, withCertificate(TestCertificates.PASSWORD))) {
             locks.mutex("a").acquire(PATIENCE).close();
             assertThat(strict.command("srvr")).contains("Node count");
-            for (int i = 0; i < 20; i++) { // the server's own reason does not always arrive
+            for (int i = 0; i < TestSize.of(3, 20); i++) { // the server's own reason does not always arrive
                 assertThatThrownBy(() -> open("zks://127.0.0.1:" + port, settings(certificates.ca())))
                         .isInstanceOf(BackendUnreachableException.class)
                         .hasMessageContaining("client's certificate");

@@ -1,4 +1,7 @@
 package io.coordkit.lock.redis;
 
+import org.junit.jupiter.api.Tag;
+
 /** Lettuce in several processes. */
+@Tag("variant")
 class RedisLettuceProcessesContractTest extends RedisProcessesContractTest {}

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A thousand waiters for the same lock on three nodes, with one Lettuce client for each node. */
+@Tag("variant")
 class RedlockLettuceCrowdContractTest extends LockCrowdContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestNodes.baseLine(() -> RedlockLettuceCrowdContractTest.nodes);

@@ -1,6 +1,9 @@
 package io.coordkit.lock.redlock;
 
+import org.junit.jupiter.api.Tag;
+
 /** The same faults, with Lettuce in the processes. */
+@Tag("variant")
 class RedlockLettuceFaultTest extends RedlockFaultTest {
 
     @Override

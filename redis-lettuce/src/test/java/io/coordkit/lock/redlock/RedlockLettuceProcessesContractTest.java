@@ -1,4 +1,7 @@
 package io.coordkit.lock.redlock;
 
+import org.junit.jupiter.api.Tag;
+
 /** Redlock through Lettuce in several processes. */
+@Tag("variant")
 class RedlockLettuceProcessesContractTest extends RedlockProcessesContractTest {}

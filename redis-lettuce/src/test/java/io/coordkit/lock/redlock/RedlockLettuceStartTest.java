@@ -1,4 +1,7 @@
 package io.coordkit.lock.redlock;
 
+import org.junit.jupiter.api.Tag;
+
 /** The first connection to the nodes through Lettuce. */
+@Tag("variant")
 class RedlockLettuceStartTest extends RedlockStartTest {}

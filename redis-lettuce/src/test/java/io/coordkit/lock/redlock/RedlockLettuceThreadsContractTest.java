@@ -1,4 +1,7 @@
 package io.coordkit.lock.redlock;
 
+import org.junit.jupiter.api.Tag;
+
 /** Redlock through Lettuce with many threads. */
+@Tag("variant")
 class RedlockLettuceThreadsContractTest extends RedlockThreadsContractTest {}

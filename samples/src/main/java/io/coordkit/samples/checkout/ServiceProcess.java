@@ -25,6 +25,12 @@ public final class ServiceProcess implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final long GRACE_SECONDS = 60;
 
+    /** The tests set this property, so that the services start with less processor time. */
+    private static final List<String> MORE_JVM_OPTIONS = Pattern.compile(" ")
+            .splitAsStream(System.getProperty("coordkit.samples.jvm", ""))
+            .filter(option -> !option.isEmpty())
+            .toList();
+
     private final PidFile pidFile;
     private final Process process;
     private final int port;
@@ -48,8 +54,10 @@ public final class ServiceProcess implements AutoCloseable {
         pidFile.endProcess();
         Path log = data.path().resolve(name + ".log");
         Path errors = data.path().resolve(name + ".err");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(MORE_JVM_OPTIONS);
+        command.addAll(List.of(
                 "-Xmx384m",
                 "-Xmn32m",
                 "-XX:+UseSerialGC",

@@ -13,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the contract on MariaDB. The rules about outages kill and restart the server. */
 @CoordkitServers
+@Tag("variant")
 class JdbcOnMariaDbTest extends LockBackendContract {
     private final String url;
 

@@ -3,8 +3,10 @@ package io.coordkit.samples.backend;
 import io.coordkit.testkit.lock.LockProcessesContract;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.MariaDbServer;
+import org.junit.jupiter.api.Tag;
 
 @CoordkitServers
+@Tag("variant")
 class JdbcProcessesTest extends LockProcessesContract {
     private final String url;
 

@@ -56,6 +56,7 @@ final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
+                "--force-prefers-reduced-motion", // animations would keep a processor busy
                 "--hide-scrollbars",
                 "--user-data-dir=" + profile);
         options.setExperimentalOption("browserStartupTimeout", PATIENCE.toMillis());

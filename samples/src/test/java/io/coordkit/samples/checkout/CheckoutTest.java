@@ -3,13 +3,13 @@ package io.coordkit.samples.checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.service.TxKind;
-import io.coordkit.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class CheckoutTest {
     @TempDir
@@ -73,16 +73,13 @@ class CheckoutTest {
         return checkout.out();
     }
 
-    /** By default, only three-phase commit. {@link MySqlTest} kills the inventory with the other kinds. */
-    static List<TxKind> kinds() {
-        return TestSize.isFull() ? List.of(TxKind.values()) : List.of(TxKind.THREE_PHASE);
-    }
-
+    /** {@link PageTest} and {@code make demo} also kill the inventory. */
     @ParameterizedTest
-    @MethodSource("kinds")
+    @EnumSource
+    @Tag("soak")
     void inventoryKilledDuringTheRun_isReported_andTheSameOrdersGetTheirFirstOutcomeAgain(TxKind kind)
             throws Exception {
-        Path orders = Orders.file(data, "K", TestSize.of(60, 150));
+        Path orders = Orders.file(data, "K", 150);
         String tx = "--tx=" + kind;
 
         List<String> first =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The lock store of the sample can change while its data stays. */
 class LockStoreTest {
-    private static final int ORDERS = 30;
+    private static final int ORDERS = TestSize.of(15, 30);
 
     @TempDir
     private Path data = Path.of("unset");

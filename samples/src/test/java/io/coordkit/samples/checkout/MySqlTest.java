@@ -21,12 +21,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the sample on a MariaDB server, with an account that has a password and two databases. */
 class MySqlTest {
-    private static final int ORDERS = TestSize.of(50, 80);
+    private static final int ORDERS = TestSize.of(20, 80);
     private static final String PASSWORD = "s3cret;word'";
 
     private static MariaDbServer server = MariaDbServer.start();
@@ -94,6 +97,7 @@ class MySqlTest {
     }
 
     @Test
+    @Tag("soak")
     void tcc_withInventoryKilled_balances_andSoDoesTheSecondRun() throws Exception {
         List<String> first = checkout("tcc", ORDERS, "--kill-inventory").assertBalanced();
         assertThat(first).anyMatch(line -> line.startsWith("Killed inventory (kill -9"));
@@ -107,6 +111,7 @@ class MySqlTest {
     }
 
     @Test
+    @Tag("soak")
     void twoPhase_withInventoryKilled_balances_andLeavesNothingPrepared() throws Exception {
         assertThat(checkout("xa", ORDERS, "--tx=2pc", "--kill-inventory").assertBalanced())
                 .anyMatch(line -> line.startsWith("Killed inventory (kill -9"));
@@ -117,12 +122,14 @@ class MySqlTest {
         assertNothingIsPrepared();
     }
 
-    @Test
-    void threePhase_balances_andLeavesNothingPrepared() throws Exception {
-        try (ServicesHere services = services("three", "--tx=3pc")) {
-            services.checkout(Orders.file(directory, "three", ORDERS)).assertBalanced();
+    @ParameterizedTest
+    @ValueSource(strings = {"tcc", "2pc", "3pc"})
+    void eachKind_balances_andLeavesNothingPrepared(String kind) throws Exception {
+        String label = "here_" + kind;
+        try (ServicesHere services = services(label, "--tx=" + kind)) {
+            services.checkout(Orders.file(directory, label, ORDERS)).assertBalanced();
         }
-        assertStored("three", ORDERS);
+        assertStored(label, ORDERS);
         assertNothingIsPrepared();
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class OrderCrashTest {
     /** The number of orders that are sent again after each restart. */
-    private static final int ORDERS = TestSize.of(40, 120);
+    private static final int ORDERS = TestSize.of(20, 120);
 
     /** So many that the order service is killed before all are placed, even if this test stands still for a while. */
     private static final int TOO_MANY = 2_000;

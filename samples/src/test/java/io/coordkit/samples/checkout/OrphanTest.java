@@ -2,9 +2,9 @@ package io.coordkit.samples.checkout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.testkit.TestSize;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,21 +43,41 @@ class OrphanTest {
         return killed.out();
     }
 
+    private static void pause(ProcessHandle process) throws Exception {
+        assertThat(new ProcessBuilder("kill", "-STOP", Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
     @Test
     void orphanedRedis_isUsedAgain_andReplacedIfItDoesNotAnswer() throws Exception {
+        leaveRedis();
+        ProcessHandle orphan = orphanedRedis();
+        try (DataDirectory directory = DataDirectory.kept(data)) {
+            assertThat(RedisProcess.in(directory).description()).startsWith("Redis of an earlier run on port ");
+            pause(orphan);
+            try (RedisProcess redis = RedisProcess.in(directory)) {
+                assertThat(redis.description()).startsWith("Redis started on port ");
+                assertThat(orphan.isAlive()).as("the silent Redis").isFalse();
+            }
+        } finally {
+            orphan.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void checkoutAfterAKilledOne_replacesItsSilentRedis_andBalances() throws Exception {
         leaveRedis();
         ProcessHandle redis = orphanedRedis();
         assertThat(killCheckoutDuringTheRun("A")).anyMatch(line -> line.startsWith("Redis of an earlier run on port "));
         assertThat(orphanedRedis()).as("Redis outlives its parent").isEqualTo(redis);
 
-        assertThat(new ProcessBuilder("kill", "-STOP", Long.toString(redis.pid()))
-                        .start()
-                        .waitFor())
-                .isZero();
+        pause(redis);
         Process stranger = stranger(PausedHolder.NAME);
         try {
-            assertThat(RunHere.checkout(data, Orders.file(data, "A", TestSize.of(40, 120)))
-                            .assertBalanced())
+            assertThat(RunHere.checkout(data, Orders.file(data, "A", 120)).assertBalanced())
                     .anyMatch(line -> line.startsWith("Redis started on port "));
             assertThat(redis.isAlive()).as("the silent Redis").isFalse();
             assertThat(pidFile("redis").read()).as("the new Redis was ended").isEmpty();

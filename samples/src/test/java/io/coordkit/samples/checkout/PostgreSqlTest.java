@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +26,9 @@ class PostgreSqlTest {
     @TempDir
     private Path directory = Path.of("unset");
 
+    /** In {@code make test}, {@link SeveralInventoriesTest} runs TCC on PostgreSQL. */
     @Test
+    @Tag("soak")
     void severalInventories_balance() throws Exception {
         String orders = SERVER.createDatabase("orders_tcc");
         String inventory = SERVER.createDatabase("inventory_tcc");

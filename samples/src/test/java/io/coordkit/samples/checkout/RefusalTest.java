@@ -51,7 +51,7 @@ class RefusalTest {
     @Test
     void wrongFlag_isRefused() throws Exception {
         for (Class<?> main : List.of(CheckoutMain.class, OrderMain.class, InventoryMain.class)) {
-            assertProcessRefused(main, List.of("--redis", "redis://" + nowhere, "--ordres", "x"), "--ordres");
+            assertRefused(main, List.of("--redis", "redis://" + nowhere, "--ordres", "x"), "--ordres");
         }
         assertRefused(CheckoutMain.class, List.of("--concurrency", "many"), "--concurrency", "many");
         assertRefused(CheckoutMain.class, List.of("--order", "nowhere"), "--order", "HOST:PORT", "nowhere");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Many more orders at once than the order service can place in time. */
 class RushTest {
     private static final Duration PATIENCE = Duration.ofMinutes(4);
-    private static final int ORDERS = TestSize.of(1_000, 10_000);
+    private static final int ORDERS = TestSize.of(300, 10_000);
 
     private final Map<String, Status> failures = new ConcurrentHashMap<>();
     private final AtomicInteger ended = new AtomicInteger();

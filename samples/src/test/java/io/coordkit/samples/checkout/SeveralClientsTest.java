@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Services that were started separately, and several checkouts that use them at the same time. */
 class SeveralClientsTest {
-    private static final int ORDERS = TestSize.of(25, 60);
+    private static final int ORDERS = TestSize.of(16, 60);
     private static final int CONCURRENCY = 16;
     private static final Duration DRAIN = Duration.ofMinutes(1);
 

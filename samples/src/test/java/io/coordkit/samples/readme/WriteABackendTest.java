@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The sources that docs/contributors/write-a-backend.md shows are those compiled here, and as long as it says. */
@@ -17,12 +18,18 @@ class WriteABackendTest {
     private static final List<String> SHOWN =
             List.of("JdbcLockBackend.java", "JdbcLockProvider.java", "JdbcOnMariaDbTest.java");
 
+    /** The lines for a JUnit tag. The page leaves them out, because tags only matter to our own build. */
+    private static final Pattern TAG = Pattern.compile("(?m)^(import .*\\.Tag;|@Tag\\(.*)\n");
+
     @Test
     void theSourcesShownAreThoseCompiledHere() throws IOException {
         List<String> shown = ShownCode.in(DOCUMENT);
         assertThat(shown).hasSize(SHOWN.size() + 1);
         for (int i = 0; i < SHOWN.size(); i++) {
-            assertThat(shown.get(i)).as(SHOWN.get(i)).isEqualTo(Files.readString(SOURCES.resolve(SHOWN.get(i))));
+            String source = Files.readString(SOURCES.resolve(SHOWN.get(i)));
+            assertThat(shown.get(i))
+                    .as(SHOWN.get(i))
+                    .isEqualTo(TAG.matcher(source).replaceAll(""));
         }
         ShownCode.requireCompiled(shown.get(SHOWN.size()), "ServersExampleTest.java", "servers");
     }

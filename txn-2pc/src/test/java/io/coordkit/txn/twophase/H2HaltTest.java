@@ -72,7 +72,7 @@ class H2HaltTest {
                 }
             }
         }
-        return TestSize.everyNth(5, 0, runs);
+        return TestSize.everyNth(7, 0, runs);
     }
 
     private static List<String> names(int databases) {

@@ -49,7 +49,7 @@ class MariaDbTwoPhaseTest extends TwoPhaseContract {
     /** The prefix of the gids that a dead coordinator has left. */
     private static final String LEFT = "left-";
 
-    private static final int IN_DOUBT = TestSize.of(300, 1_000);
+    private static final int IN_DOUBT = TestSize.of(200, 1_000);
 
     private static final List<MariaDbServer> SERVERS = List.of(Servers.shared().mariaDb(), MariaDbServer.start());
 

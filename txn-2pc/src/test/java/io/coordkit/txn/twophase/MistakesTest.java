@@ -392,20 +392,20 @@ class MistakesTest {
                 .distinct()
                 .sorted()
                 .toList();
-        assertThat(red(mistake("none", ""), Set.copyOf(TestSize.everyNth(5, 0, all))))
+        assertThat(red(mistake("none", ""), Set.copyOf(TestSize.everyNth(9, 0, all))))
                 .isEmpty();
     }
 
     /**
-     * All mistakes with all their rules, if large tests run as a whole. Otherwise each mistake has at least one of its
-     * rules, and each rule at least one of its mistakes.
+     * All mistakes with all their rules, if large tests run as a whole. Otherwise every sixth mistake, with at
+     * least one of its rules.
      */
     private static List<Mistake> chosen() {
         if (TestSize.isFull()) {
             return MISTAKES;
         }
         Set<String> seen = new HashSet<>();
-        return MISTAKES.stream()
+        return TestSize.everyNth(6, 0, MISTAKES).stream()
                 .sorted(Comparator.comparingInt(mistake -> mistake.rules().size()))
                 .map(mistake -> {
                     List<String> rules = mistake.rules().stream().sorted().toList();

@@ -467,7 +467,7 @@ abstract class ParticipantCrashCases extends CrashCases {
     void whereverAParticipantDies_itIsAllOrNothing(Scenario scenario, int branches) throws Exception {
         List<Callable<Duration>> runs = new ArrayList<>();
         boolean returns = false;
-        for (Point point : TestSize.everyNth(5, scenario, points(scenario, branches))) {
+        for (Point point : TestSize.everyNth(13, scenario, points(scenario, branches))) {
             if (branches == 2 && point.victim() == Victim.PROCESS) {
                 returns = !returns;
                 for (boolean atOnce : TestSize.isFull() ? List.of(true, false) : List.of(returns)) {
@@ -492,7 +492,7 @@ abstract class ParticipantCrashCases extends CrashCases {
                 .flatMap(what -> Stream.of(false, true).map(after -> new Point(what, after, Victim.SERVER)))
                 .filter(point -> passed(scenario, 2).contains(point.key()))
                 .toList();
-        for (Point point : TestSize.everyNth(2, scenario, points)) {
+        for (Point point : TestSize.everyNth(3, scenario, points)) {
             run(scenario, 2, point, true);
         }
     }

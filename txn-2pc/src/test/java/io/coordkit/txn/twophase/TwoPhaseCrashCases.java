@@ -450,7 +450,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
     void whereverSomethingDies_itIsAllOrNothing(Scenario scenario, int branches) throws Exception {
         Set<String> passed = passed(scenario, branches);
         List<Callable<Duration>> runs = new ArrayList<>();
-        for (Point point : TestSize.everyNth(5, scenario, scenario.points())) {
+        for (Point point : TestSize.everyNth(11, scenario, scenario.points())) {
             if (passed.contains(point.key())) {
                 runs.add(() -> run(scenario, branches, point, 1, CrashCases::kill, LogDatabase::embedded));
                 if (branches == MAX_BRANCHES && scenario.isAboutAll(point.what())) {
@@ -474,7 +474,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
 
     /** A server's fault at any point does not split a transaction, whether its coordinator lives or has died. */
     static void wheneverAServerSuffers(Consumer<SqlServer> blow, int branches) throws Exception {
-        for (boolean after : new boolean[] {false, true}) {
+        for (boolean after : TestSize.everyNth(2, 1, List.of(false, true))) {
             wheneverAServerSuffers(blow, branches, after);
         }
     }
@@ -513,7 +513,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                 .map(any -> new Point(any.what(), any.after(), Victim.SERVER))
                 .distinct()
                 .toList();
-        for (Point point : TestSize.everyNth(3, 0, points)) {
+        for (Point point : TestSize.everyNth(5, 0, points)) {
             for (Scenario scenario : Scenario.values()) {
                 if (scenario.isFor(branches) && passed(scenario, branches).contains(point.key())) {
                     run(scenario, branches, point, 1, unhurt -> {}, () -> LogDatabase.on(server));

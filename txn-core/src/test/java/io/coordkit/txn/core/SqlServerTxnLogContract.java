@@ -2,8 +2,8 @@ package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.testkit.server.SqlServer;
-import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.testkit.txn.TxnLogContract;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.Decision;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** The contract of the log, on a server that a subclass provides. */
@@ -25,10 +26,18 @@ import org.junit.jupiter.api.Test;
 abstract class SqlServerTxnLogContract extends TxnLogContract {
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    static UrlDataSource dataSource;
+    static HikariDataSource dataSource;
 
     static void startOn(SqlServer server) {
-        dataSource = new UrlDataSource(server.createDatabase("txn_log"));
+        dataSource = new HikariDataSource();
+        dataSource.setJdbcUrl(server.createDatabase("txn_log"));
+        dataSource.setMinimumIdle(0);
+        dataSource.setMaximumPoolSize(30);
+    }
+
+    @AfterAll
+    static void closePool() {
+        dataSource.close();
     }
 
     @Override

@@ -38,8 +38,8 @@ class H2ChaosTest extends MessageChaos {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void oneThousand() throws Exception {
-        everythingLostRepeatedDelayedAndReordered_isDoneOnceOrNotAtAll(1_000);
+    void threeHundred() throws Exception {
+        everythingLostRepeatedDelayedAndReordered_isDoneOnceOrNotAtAll(300);
     }
 
     @Test

@@ -6,9 +6,11 @@ import io.coordkit.testkit.server.MariaDbServer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** At MariaDB's own isolation level, REPEATABLE READ. */
+@Tag("variant")
 class MariaDbChaosTest extends MessageChaos {
     private static MariaDbServer server;
     private static HikariDataSource pool;

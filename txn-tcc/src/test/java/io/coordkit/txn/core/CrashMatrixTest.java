@@ -145,7 +145,7 @@ class CrashMatrixTest {
     private static void dies(Scenario scenario, int branches) throws Exception {
         Map<String, Integer> passed = passed(scenario, branches);
         List<Callable<Duration>> runs = new ArrayList<>();
-        for (CrashPoint point : TestSize.everyNth(5, scenario, List.copyOf(CrashPoint.all()))) {
+        for (CrashPoint point : TestSize.everyNth(9, scenario, List.copyOf(CrashPoint.all()))) {
             int times = passed.getOrDefault(SimulatedProcess.key(point.what(), point.moment()), 0);
             // The last of the branches, but the first of repeated events.
             int occurrence = Math.min(times, point.what().startsWith("call") ? branches : 1);

@@ -3,6 +3,7 @@ package io.coordkit.txn.tcc;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.CoordException;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
@@ -34,6 +35,8 @@ final class BankProcess {
 
     private static final Duration IMPATIENCE = Duration.ofSeconds(2);
     private static final int CLIENTS = 4;
+    /** Saves processor time. The pause is inside the transaction, so that faults still hit open transactions. */
+    private static final Duration PAUSE = Duration.ofMillis(TestSize.of(80, 0));
 
     private final String name;
     private final int banks;
@@ -127,6 +130,7 @@ final class BankProcess {
         boolean split = banks > 2 && random.nextInt(3) == 0;
         Outcome<String> outcome = tcc.begin(gid).run(tx -> {
             tx.enlist(participant(from), BankAccounts.payload("out", random.nextInt(accounts), amount));
+            LockSupport.parkNanos(PAUSE.toNanos());
             int part = split ? amount / 2 : amount;
             if (split) {
                 tx.enlist(

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.SqlServer;
 import java.util.EnumSet;
@@ -19,6 +20,8 @@ class BankTest extends BankCases {
 
     @Override
     Set<Fault> possible() {
-        return EnumSet.complementOf(EnumSet.of(Fault.SERVER_DISCONNECTED));
+        return TestSize.isFull()
+                ? EnumSet.complementOf(EnumSet.of(Fault.SERVER_DISCONNECTED))
+                : EnumSet.of(Fault.PROCESS_KILLED, Fault.SERVER_KILLED, Fault.REPLIES_LOST);
     }
 }

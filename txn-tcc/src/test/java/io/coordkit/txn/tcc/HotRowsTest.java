@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
  */
 class HotRowsTest {
     private static final int CLIENTS = 16;
-    private static final int CALLS = TestSize.of(500, 2_000);
+    private static final int CALLS = TestSize.of(300, 2_000);
     /** How long the participant repeats a call that deadlocks. */
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
 

@@ -1,5 +1,6 @@
 package io.coordkit.testkit.lock.fault;
 
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.fault.GuardedResource.Order;
 import io.coordkit.testkit.lock.fault.HistoryEvent.Kind;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FaultWorker {
     private static final Logger log = LoggerFactory.getLogger(FaultWorker.class);
-    private static final Duration BETWEEN_WRITES = Duration.ofMillis(2);
+    private static final Duration BETWEEN_WRITES = Duration.ofMillis(TestSize.of(8, 2));
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
     private static final Duration THREADS_END = Duration.ofSeconds(30);
     private static final int MOST_WRITES = 8;

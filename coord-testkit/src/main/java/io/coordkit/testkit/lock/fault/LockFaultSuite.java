@@ -73,7 +73,7 @@ public abstract class LockFaultSuite {
     }
 
     /**
-     * Tests every third fault, or all faults if {@code coordkit.full} is set. The name of the lock decides which fault
+     * Tests every fourth fault, or all faults if {@code coordkit.full} is set. The name of the lock decides which fault
      * is the first, so that the suites together test every kind of fault. Repeats this until the time in
      * {@code coordkit.soak.faults} has passed. By default, there is only one round.
      */
@@ -82,7 +82,7 @@ public abstract class LockFaultSuite {
         Duration soak = Duration.parse(System.getProperty("coordkit.soak.faults", "PT0S"));
         long begun = System.nanoTime();
         WorkerPool processes = WorkerPool.of(subject());
-        int nth = Math.min(3, faults().size()); // so that a suite with fewer faults tests one of them
+        int nth = Math.min(4, faults().size()); // so that a suite with fewer faults tests one of them
         impossible()
                 .forEach((fault, why) ->
                         System.out.println("FAULT | " + lockName() + " | " + fault + " | not possible: " + why + " |"));

@@ -3,6 +3,7 @@ package io.coordkit.lock.redlock.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.redlock.model.RedlockModel.Limits;
+import io.coordkit.testkit.TestSize;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,7 +25,8 @@ class RedlockModelTest {
 
     @Test
     void allRules_allowOneHolderAndRisingTokens() {
-        assertThat(explore("all rules", ModelRules.ALL, LIMITS).violation()).isNull();
+        Limits limits = TestSize.isFull() ? LIMITS : TWO_PROPOSALS;
+        assertThat(explore("all rules", ModelRules.ALL, limits).violation()).isNull();
         assertThat(explore("all rules, renewals", ModelRules.ALL, WITH_RENEWALS).violation())
                 .isNull();
     }
