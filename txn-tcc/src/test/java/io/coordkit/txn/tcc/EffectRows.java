@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.transaction.TransactionIsolationLevel;
 
 /**
  * Business code that inserts one row for each operation and counts in two rows. Some branches lock the two rows in one
@@ -93,9 +94,14 @@ final class EffectRows implements TccParticipant<String> {
         }
     }
 
-    /** Locks the guard's row of that branch. */
+    /**
+     * Locks the guard's row of that branch, and nothing else. At REPEATABLE READ, MySQL also locks the gap before the row
+     * if that row is the first in its page. No other branch could then insert a row there.
+     */
     Runnable lock(String gid, String branch) {
-        Handle other = jdbi.open().begin();
+        Handle other = jdbi.open();
+        other.setTransactionIsolationLevel(TransactionIsolationLevel.READ_COMMITTED);
+        other.begin();
         other.createQuery("SELECT seen FROM coordkit_tcc_guard WHERE gid = ? AND branch = ? FOR UPDATE")
                 .bind(0, gid)
                 .bind(1, branch)
