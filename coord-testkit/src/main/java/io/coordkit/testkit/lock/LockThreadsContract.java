@@ -41,8 +41,13 @@ public abstract class LockThreadsContract {
     /** Finds a stack frame of Coordkit that does not belong to this test kit. */
     private static final Pattern OURS = Pattern.compile("io\\.coordkit\\.(?!testkit\\.)");
 
-    private static final Pattern LOADS_CLASS = Pattern.compile(
-            "ClassLoader\\.loadClass|MethodHandleNatives\\.|\\.<clinit>|^Waited for initialization of ");
+    /**
+     * If Java fails to unmount a thread with the result 2, the thread waits inside native code. Coordkit has none, so the
+     * JVM itself is at work, for example to link a class.
+     */
+    private static final Pattern LOADS_CLASS =
+            Pattern.compile("ClassLoader\\.loadClass|MethodHandleNatives\\.|\\.<clinit>|^Waited for initialization of "
+                    + "|^Freeze or preempt failed \\(2\\)");
 
     private final String name = "threads:" + UUID.randomUUID();
     private final List<LockClient> clients = new ArrayList<>();
