@@ -134,18 +134,24 @@ class GuardedParticipantTest {
             try {
                 assertThat(business.stuck.await(20, TimeUnit.SECONDS)).isTrue();
                 second = tried(participant, "stuck");
+                for (int look = 0; look < 50; look++) {
+                    assertThat(runningInserts()).isZero();
+                    Thread.sleep(20);
+                }
                 assertThat(tried(participant, "another").get(20, TimeUnit.SECONDS))
                         .isEqualTo(new BranchReply.Done());
-                Patiently.await(
-                        "only the first call has a connection",
-                        Duration.ofSeconds(1),
-                        () -> pool.getActiveConnections() == 1);
             } finally {
                 business.free.complete(null);
             }
             assertThat(List.of(first.get(20, TimeUnit.SECONDS), second.get(20, TimeUnit.SECONDS)))
                     .containsOnly(new BranchReply.Done());
         }
+    }
+
+    private int runningInserts() {
+        String query = "SELECT COUNT(*) FROM INFORMATION_SCHEMA.SESSIONS WHERE EXECUTING_STATEMENT LIKE 'INSERT%'";
+        return Jdbi.create(pool)
+                .withHandle(handle -> handle.select(query).mapTo(int.class).one());
     }
 
     @Test
