@@ -111,7 +111,7 @@
     <test.pages />
     <!-- For the files of tests and the data of their servers. -->
     <test.directory>${java.io.tmpdir}</test.directory>
-    <!-- The number of JVMs for a module with long tests. It is 1 if all modules are tested. -->
+    <!-- The number of JVMs for a module with long tests. It is 1 if all modules are tested, and 4 if only one is. -->
     <test.forks>2</test.forks>
     <!-- How many tests run at the same time in one JVM, of those that allow it. Each may have servers of its own. -->
     <test.at-once>4</test.at-once>
