@@ -9,7 +9,7 @@ public final class QuickJvm {
     private static final List<String> OPTIONS = List.of(
             "-XX:TieredStopAtLevel=1", // the second compiler pays only after minutes
             "-XX:CompileThresholdScaling=0.2", // the first one is cheaper than the interpreter after a few calls
-            "-XX:C1MaxInlineSize=12", // it then compiles fewer methods several times
+            "-XX:C1MaxInlineSize=12", // less inlining makes compiling cheaper
             "-XX:+UseSerialGC",
             "-Xmn16m", // the first use of each page of memory is expensive, above all in virtual machines
             "-XX:-UsePerfData",

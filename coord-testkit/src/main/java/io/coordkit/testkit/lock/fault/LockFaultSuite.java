@@ -74,7 +74,7 @@ public abstract class LockFaultSuite {
 
     /**
      * Tests every fourth fault, or all faults if {@code coordkit.full} is set. The name of the lock decides which fault
-     * is the first, so that the suites together test every kind of fault. Repeats this until the time in
+     * is the first, so that different suites test different faults. Repeats this until the time in
      * {@code coordkit.soak.faults} has passed. By default, there is only one round.
      */
     @TestFactory
