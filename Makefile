@@ -28,7 +28,7 @@ soak: ## run everything at full size and with new seeds, then make faults; SOAK=
 
 faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M per lock, and print the table of docs/contributors/guarantees.md; SERVERS=containers uses containers
 	scripts/install-test-servers
-	rm -f */target/lock-faults.md
+	rm -f */target/lock-faults.md */*/target/lock-faults.md
 	scripts/run-tests lock-redis lock-redlock redis-lettuce lock-etcd lock-zookeeper lock-sql -Dcoordkit.full=true -Dtest.jvm= -Dtest.groups=faults \
 		-Dtest.excludedGroups=$(if $(filter containers,$(SERVERS)),,conformance) $(if $(SERVERS),-Dcoordkit.servers=$(SERVERS)) \
 		-Dcoordkit.soak.faults=$(or $(FAULTS),PT0S)

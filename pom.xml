@@ -22,27 +22,28 @@
     <module>coord-api</module>
     <module>coord-memory</module>
     <module>coord-testkit</module>
+    <module>clients/sql-client</module>
     <!-- the longest chain: the others fit beside it -->
     <module>txn-core</module>
     <module>txn-tcc</module>
     <module>txn-2pc</module>
     <module>txn-grpc</module>
-    <module>redis-client</module>
-    <module>redis-redisson</module>
+    <module>clients/redis-client</module>
+    <module>clients/redis-redisson</module>
     <module>lock-redis</module>
     <module>lock-redlock</module>
     <module>lock-etcd</module>
     <module>lock-zookeeper</module>
     <module>lock-sql</module>
     <module>id-snowflake</module>
-    <module>id-store-sql</module>
-    <module>id-store-redis</module>
-    <module>id-store-etcd</module>
-    <module>id-store-zookeeper</module>
-    <module>redis-lettuce</module>
+    <module>id-stores/id-store-sql</module>
+    <module>id-stores/id-store-redis</module>
+    <module>id-stores/id-store-etcd</module>
+    <module>id-stores/id-store-zookeeper</module>
+    <module>clients/redis-lettuce</module>
     <module>id-segment</module>
     <module>coord-postgresql</module>
-    <module>coord-micrometer</module>
+    <module>integrations/coord-micrometer</module>
     <module>integrations/coord-spring</module>
     <module>integrations/coord-spring-boot-starter</module>
     <module>integrations/coord-spring-boot3-starter</module>

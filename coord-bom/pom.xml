@@ -77,6 +77,11 @@
       </dependency>
       <dependency>
         <groupId>io.coordkit</groupId>
+        <artifactId>sql-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.coordkit</groupId>
         <artifactId>redis-lettuce</artifactId>
         <version>${project.version}</version>
       </dependency>

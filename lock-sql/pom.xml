@@ -31,6 +31,10 @@
       <artifactId>coord-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.coordkit</groupId>
+      <artifactId>sql-client</artifactId>
+    </dependency>
+    <dependency>
       <!-- The annotations on the classes of PostgreSQL's driver, without which the compiler warns. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>

@@ -23,6 +23,10 @@
       <artifactId>coord-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.coordkit</groupId>
+      <artifactId>sql-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
     </dependency>

@@ -66,7 +66,9 @@ class OutsideProjectIT {
         publish("coordkit", ROOT.resolve("pom.xml"), null);
         publish("coord-bom", ROOT.resolve("coord-bom/pom.xml"), null);
         publishModules(ROOT);
-        publishModules(ROOT.resolve("integrations"));
+        for (String folder : List.of("clients", "id-stores", "integrations")) {
+            publishModules(ROOT.resolve(folder));
+        }
     }
 
     private static void publishModules(Path folder) throws IOException {

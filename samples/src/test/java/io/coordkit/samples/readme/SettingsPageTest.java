@@ -76,7 +76,7 @@ class SettingsPageTest {
     }
 
     private static Set<String> read(Predicate<String> modules) throws IOException {
-        try (Stream<Path> all = Files.list(ROOT)) {
+        try (Stream<Path> all = Files.walk(ROOT, 2)) {
             List<Path> sources = all.filter(
                             module -> modules.test(module.getFileName().toString()))
                     .map(module -> module.resolve("src/main/java"))
