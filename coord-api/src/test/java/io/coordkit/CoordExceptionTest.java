@@ -111,7 +111,7 @@ class CoordExceptionTest {
                 try (FileSystem jar = FileSystems.newFileSystem(uri, Map.of())) {
                     addExceptions(jar.getPath(PACKAGE), found);
                 }
-            } else if (!Path.of(uri).endsWith(Path.of("test-classes", PACKAGE))) {
+            } else if (!Files.exists(Path.of(uri).resolve("CoordExceptionTest.class"))) {
                 addExceptions(Path.of(uri), found);
             }
         }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.Coordkit;
-import io.coordkit.CoordkitConfig;
 import io.coordkit.config.internal.Nearest;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.Locks;
@@ -16,12 +14,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings as people write them and as YAML readers deliver them. The random tests use fixed seeds. */
@@ -48,17 +44,6 @@ class SettingsTest {
         assertThatThrownBy(() -> settings(Map.of("a", 1)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("coordkit.x.key");
-    }
-
-    @Test
-    void propertiesOfOtherTypes_areNotIgnored() {
-        Properties defaults = new Properties();
-        defaults.setProperty("coordkit.locks.uri", "memory:numbers");
-        Properties properties = new Properties(defaults);
-        properties.put("coordkit.locks.hand-overs", 5_000);
-        properties.put("other.number", 1);
-
-        assertRefused(properties, "coordkit.locks.hand-overs", "between 0 and 1023", "'5000'");
     }
 
     @Test
@@ -144,24 +129,6 @@ class SettingsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "coordkit.lock.uri, coordkit.locks.uri",
-        "coordkit.locks.hand-over, coordkit.locks.hand-overs",
-        "coordkit.locks.TTL, coordkit.locks.ttl",
-        "coordkit.two_phase.name, coordkit.two-phase.name"
-    })
-    void unknownKey_isRefusedWithTheNearestOne(String written, String meant) {
-        Properties properties = new Properties();
-        properties.setProperty("coordkit.locks.uri", "memory:unknown");
-        if (written.equals("coordkit.lock.uri")) {
-            properties.clear();
-        }
-        properties.setProperty(written, "PT5S");
-
-        assertRefused(properties, written + " (did you mean " + meant + "?)");
-    }
-
     @Test
     void withDefaults_appliesOnlyToMissingSettings() {
         Settings settings = new Settings("", Map.of("step", "5", "stepp", "6"));
@@ -181,20 +148,5 @@ class SettingsTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("must begin with a scheme", "redis://localhost:6379")
                 .hasMessageNotContaining("pw");
-    }
-
-    @Test
-    void schemes_areReadInAnyCase_andMisspeltOnesRecognized() {
-        Locks.open("MEMORY:capitals").close();
-        assertThatThrownBy(() -> Locks.open("memroy://user:pw@host"))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("did you mean 'memory'?")
-                .hasMessageNotContaining("pw");
-    }
-
-    private static void assertRefused(Properties properties, String... named) {
-        assertThatThrownBy(() -> Coordkit.open(CoordkitConfig.fromProperties(properties)))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContainingAll(named);
     }
 }

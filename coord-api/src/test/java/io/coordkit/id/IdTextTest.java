@@ -1,9 +1,8 @@
-package io.coordkit.testkit.id;
+package io.coordkit.id;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.coordkit.id.IdText;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.LongStream;

@@ -1,5 +1,0 @@
-/** Tests of what Coordkit's modules share. */
-@NullMarked
-package io.coordkit.internal;
-
-import org.jspecify.annotations.NullMarked;

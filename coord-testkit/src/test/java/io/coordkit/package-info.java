@@ -1,4 +1,0 @@
-@NullMarked
-package io.coordkit;
-
-import org.jspecify.annotations.NullMarked;
