@@ -15,7 +15,6 @@ import java.util.List;
  */
 final class PostgreSqlData {
     private static final String OWNER = "postgres";
-    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
     /** The default method to check passwords, SCRAM, would take most of the processor time of a short connection. */
     private static final List<String> FORMAT =
             List.of("--username=" + PostgreSqlServer.USER, "--auth=md5", "--encoding=UTF8", "--no-locale", "--no-sync");
@@ -34,15 +33,11 @@ final class PostgreSqlData {
      * @param directory the server's directory
      */
     static void create(String version, Path directory) {
-        String name = "postgresql-%s-%s-%x".formatted(version, IS_ROOT ? OWNER : "own", FORMAT.hashCode());
+        String name =
+                "postgresql-%s-%s-%x".formatted(version, TemporaryDirectory.IS_ROOT ? OWNER : "own", FORMAT.hashCode());
         try {
-            if (IS_ROOT) {
-                Files.setOwner(
-                        directory,
-                        directory
-                                .getFileSystem()
-                                .getUserPrincipalLookupService()
-                                .lookupPrincipalByName(OWNER));
+            if (TemporaryDirectory.IS_ROOT) {
+                TemporaryDirectory.setOwner(directory, OWNER);
             }
             Path password = Files.writeString(directory.resolve("password"), PostgreSqlServer.PASSWORD);
             List<String> command = asOwner(
@@ -60,7 +55,7 @@ final class PostgreSqlData {
     /** A command that runs as the owner of the data. */
     static List<String> asOwner(String... command) {
         List<String> whole = new ArrayList<>();
-        if (IS_ROOT) {
+        if (TemporaryDirectory.IS_ROOT) {
             whole.addAll(List.of("setpriv", "--reuid=" + OWNER, "--regid=" + OWNER, "--init-groups"));
         }
         whole.addAll(List.of(command));

@@ -63,6 +63,7 @@ public final class Servers implements AutoCloseable {
     private final Lazy<MySqlServer> mySql = one(ServerKind.MYSQL, MySqlServer::given, MySqlServer::start);
     private final Lazy<PostgreSqlServer> postgreSql =
             one(ServerKind.POSTGRESQL, PostgreSqlServer::given, PostgreSqlServer::start);
+    private final Lazy<PgBouncer> pgBouncer = new Lazy<>(() -> PgBouncer.start(postgreSql()), PgBouncer::close);
     private final Lazy<H2Databases> h2 = new Lazy<>(H2Databases::start, H2Databases::close);
     private final Lazy<TestCertificates> certificates = new Lazy<>(TestCertificates::create, TestCertificates::close);
 
@@ -143,6 +144,11 @@ public final class Servers implements AutoCloseable {
     /** A PostgreSQL server. */
     public PostgreSqlServer postgreSql() {
         return postgreSql.get();
+    }
+
+    /** A PgBouncer in front of {@link #postgreSql}. If the program is not installed, the calling test is skipped. */
+    public PgBouncer pgBouncer() {
+        return pgBouncer.get();
     }
 
     /** H2 databases in the memory of this JVM. */

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A database server: a {@link MariaDbServer}, a {@link MySqlServer} or a {@link PostgreSqlServer}. To connect, a test
@@ -44,6 +47,15 @@ public abstract class SqlServer extends HostedServer {
     /** @param database the name of the database; empty to connect before there is one */
     String jdbcUrl(String database, String parameters) {
         return "jdbc:mysql://" + address() + "/" + database + "?" + parameters + "&connectTimeout=10000";
+    }
+
+    /** @param name {@code user} or {@code password}; the result is empty if the URL has no such parameter */
+    final String credential(String name) {
+        return Stream.of(credentials.split("&", -1))
+                .filter(parameter -> parameter.startsWith(name + "="))
+                .map(parameter -> URLDecoder.decode(parameter.substring(name.length() + 1), StandardCharsets.UTF_8))
+                .findFirst()
+                .orElse("");
     }
 
     /**

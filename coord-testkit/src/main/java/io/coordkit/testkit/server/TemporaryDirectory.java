@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 
 /** Creates and deletes the directories of servers. */
 final class TemporaryDirectory {
+    /** Whether the tests run as root. Some servers then run as another user, who must own their directory. */
+    static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+
     private TemporaryDirectory() {}
 
     static Path create(String prefix) {
@@ -18,6 +21,12 @@ final class TemporaryDirectory {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    static void setOwner(Path directory, String user) throws IOException {
+        Files.setOwner(
+                directory,
+                directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
     }
 
     static void delete(Path directory) {

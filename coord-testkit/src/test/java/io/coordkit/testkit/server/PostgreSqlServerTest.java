@@ -78,6 +78,33 @@ final class PostgreSqlServerTest {
         }
     }
 
+    @Test
+    void pgBouncer_servesEveryAccount_andChangesTheSessionBetweenTransactions() throws SQLException {
+        PostgreSqlServer server = Servers.shared().postgreSql();
+        String name = "bounced_" + Long.toHexString(System.nanoTime());
+        String direct = server.createDatabase(name);
+        // The container image stores all passwords in this form.
+        execute(direct, "SET password_encryption = 'scram-sha-256'; CREATE ROLE " + name + " LOGIN PASSWORD 'other'");
+        PgBouncer bouncer = Servers.shared().pgBouncer();
+        String url = bouncer.inFrontOf(direct);
+        assertThat(text(url + "&user=" + name + "&password=other", "SELECT current_user"))
+                .isEqualTo(name);
+        try (Connection connection = DriverManager.getConnection(url)) {
+            String first = text(connection, "SELECT pg_backend_pid()");
+            try (Connection other = DriverManager.getConnection(url)) {
+                other.setAutoCommit(false);
+                // Until its transaction ends, the other client occupies a session, so PgBouncer needs a second one.
+                text(other, "SELECT 1");
+                text(connection, "SELECT 1");
+                other.commit();
+            }
+            assertThat(List.of(
+                            text(connection, "SELECT pg_backend_pid()"), text(connection, "SELECT pg_backend_pid()")))
+                    .anyMatch(session -> !session.equals(first));
+        }
+        assertThatThrownBy(() -> bouncer.inFrontOf(url)).hasMessageContaining(server.address());
+    }
+
     private static boolean isValid(Connection connection) {
         try {
             return connection.isValid(60);
@@ -94,8 +121,13 @@ final class PostgreSqlServerTest {
     }
 
     private static String text(String url, String sql) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(url);
-                Statement statement = connection.createStatement();
+        try (Connection connection = DriverManager.getConnection(url)) {
+            return text(connection, sql);
+        }
+    }
+
+    private static String text(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             assertThat(rows.next()).isTrue();
             return rows.getString(1);
