@@ -14,6 +14,11 @@ import java.util.concurrent.TimeoutException;
 public final class BoundedClose {
     private BoundedClose() {}
 
+    /** As {@link #run(Threads, String, Duration, Runnable)}, for a client that reads no thread-local values. */
+    public static boolean run(String what, Duration limit, Runnable close) {
+        return run(Threads.ofOpener(), what, limit, close);
+    }
+
     /**
      * Closes a client, and waits up to {@code limit} until it is closed. If that takes longer, this method returns, and
      * the close continues on a daemon thread. An interrupt does not end the wait; the thread's interrupt flag is set
@@ -23,20 +28,16 @@ public final class BoundedClose {
      * @param close closes the client
      * @return whether the client was closed within the limit
      */
-    public static boolean run(String what, Duration limit, Runnable close) {
+    public static boolean run(Threads threads, String what, Duration limit, Runnable close) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        close.run();
-                        closed.complete(null);
-                    } catch (RuntimeException | Error e) {
-                        closed.completeExceptionally(e);
-                    }
-                },
-                "coordkit-close-" + what);
-        thread.setDaemon(true);
-        thread.start();
+        threads.start("coordkit-close-" + what, () -> {
+            try {
+                close.run();
+                closed.complete(null);
+            } catch (RuntimeException | Error e) {
+                closed.completeExceptionally(e);
+            }
+        });
         try {
             Uninterruptibly.get(closed, limit);
             return true;

@@ -6,6 +6,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,19 @@ public final class Threads {
         Thread thread = create(name, task);
         thread.start();
         return thread;
+    }
+
+    /** Runs a task on a new thread, and returns its result or throws its exception. An interrupt does not end the wait. */
+    public <T> T call(String name, Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(task, work -> start(name, work))
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
     }
 
     /** Returns a factory of threads that are named {@code name-1}, {@code name-2} and so on. */

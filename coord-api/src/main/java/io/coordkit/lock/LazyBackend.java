@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class LazyBackend implements LockBackend {
     private final String name;
     private final Supplier<LockBackend> opener;
-    /** The class loader of the application, which finds its modules. Other threads may have a different one. */
-    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    /** The store is opened later, but with the values and the class loader of the thread that opened the client. */
+    private final Threads threads = Threads.ofOpener();
 
     private @Nullable CompletableFuture<LockBackend> connection;
     private boolean closed;
@@ -45,16 +46,9 @@ final class LazyBackend implements LockBackend {
             return CompletableFuture.failedFuture(new IllegalStateException("Lock client is closed"));
         }
         if (connection == null || connection.isCompletedExceptionally()) {
-            connection = CompletableFuture.supplyAsync(opener, this::runOnThread);
+            connection = CompletableFuture.supplyAsync(opener, task -> threads.start("coordkit-lock-connect", task));
         }
         return connection;
-    }
-
-    private void runOnThread(Runnable task) {
-        Thread thread = new Thread(task, "coordkit-lock-connect");
-        thread.setDaemon(true);
-        thread.setContextClassLoader(loader);
-        thread.start();
     }
 
     /** Returns the connected backend, or null if the store has not answered yet. Does not block. */

@@ -1,6 +1,7 @@
 package io.coordkit.lock;
 
 import io.coordkit.internal.Backoff;
+import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +36,8 @@ public final class LeaderElection implements AutoCloseable {
     private LeaderElection(Mutex mutex, Leader leader) {
         this.mutex = mutex;
         this.leader = leader;
-        this.thread = new Thread(this::runUntilClosed, "coordkit-election-" + LockNames.printable(mutex.name()));
-        thread.setDaemon(true);
+        this.thread = Threads.ofOpener()
+                .create("coordkit-election-" + LockNames.printable(mutex.name()), this::runUntilClosed);
     }
 
     /**

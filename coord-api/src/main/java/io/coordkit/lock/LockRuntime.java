@@ -1,11 +1,11 @@
 package io.coordkit.lock;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.SystemScheduler;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The clock, threads and observer of a lock client. Tests pass a scheduler with a manual clock. Other code uses
@@ -29,12 +29,8 @@ public record LockRuntime(Scheduler scheduler, ExecutorService callbacks, CoordO
      * latter start when they are needed.
      */
     public static LockRuntime standard(CoordObserver observer) {
-        AtomicInteger number = new AtomicInteger();
-        ExecutorService callbacks = Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "coordkit-lock-callback-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService callbacks =
+                Executors.newCachedThreadPool(Threads.ofOpener().factory("coordkit-lock-callback"));
         return new LockRuntime(new SystemScheduler("coordkit-lock-timer"), callbacks, observer);
     }
 

@@ -2,6 +2,7 @@ package io.coordkit.lock;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.BoundedClose;
+import io.coordkit.internal.Threads;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordEvent.LockRequested;
@@ -45,6 +46,7 @@ final class StandardLockClient implements LockClient {
 
     private final ConcurrentHashMap<String, NamedLock> shared = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<LockId.Lock, Set<NamedLock>> separate = new ConcurrentHashMap<>();
+    private final Threads threads = Threads.ofOpener();
     private volatile boolean closed;
 
     StandardLockClient(LockBackend backend, LockOptions options, LockRuntime runtime) {
@@ -216,7 +218,7 @@ final class StandardLockClient implements LockClient {
             Duration left = wait.minusNanos(System.nanoTime() - closingSince);
             String name = backend.name();
             if (!BoundedClose.run(
-                    name, left.compareTo(LEAST_CLOSE_WAIT) < 0 ? LEAST_CLOSE_WAIT : left, backend::close)) {
+                    threads, name, left.compareTo(LEAST_CLOSE_WAIT) < 0 ? LEAST_CLOSE_WAIT : left, backend::close)) {
                 log.warn(
                         "Lock client was closed, but {} does not answer. Its connection is closed in the background",
                         name);

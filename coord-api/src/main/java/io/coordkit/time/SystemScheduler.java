@@ -1,5 +1,6 @@
 package io.coordkit.time;
 
+import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -19,11 +20,8 @@ public final class SystemScheduler implements Scheduler {
 
     /** Creates a scheduler whose thread has the given name. */
     public SystemScheduler(String threadName) {
-        executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, threadName);
-            thread.setDaemon(true);
-            return thread;
-        });
+        Threads threads = Threads.ofOpener();
+        executor = new ScheduledThreadPoolExecutor(1, task -> threads.create(threadName, task));
         executor.setRemoveOnCancelPolicy(true);
     }
 

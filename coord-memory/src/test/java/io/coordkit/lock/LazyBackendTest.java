@@ -12,13 +12,17 @@ import io.coordkit.observe.CoordObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** A client whose store answers only after the client was opened. */
 class LazyBackendTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
     private static LockClient client(LockBackend backend) {
         return new StandardLockClient(backend, LockOptions.DEFAULTS, LockRuntime.standard(CoordObserver.NONE));
@@ -45,6 +49,30 @@ class LazyBackendTest {
             locks.mutex("a").acquire(WAIT).close();
         }
         assertThat(used).hasValue(application);
+    }
+
+    @Test
+    void storeAndCallbacks_seeTheTenantOfTheOpener() throws Exception {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        TENANT.set("opener");
+        try (LockClient locks = client(new LazyBackend("memory", () -> {
+            seen.add(TENANT.get());
+            return MemoryLocks.create().backend();
+        }))) {
+            TENANT.set("caller");
+            Hold first = locks.mutex("a").acquire(WAIT);
+            CompletableFuture<Void> second = locks.mutex("a").acquireAsync(WAIT).thenAccept(hold -> {
+                seen.add(TENANT.get());
+                hold.close();
+            });
+            CompletableFuture<Void> ended = new CompletableFuture<>(); // a thread that waits for `second` may run it
+            var unused = second.thenRun(() -> ended.complete(null));
+            first.close();
+            ended.get(WAIT.toSeconds(), TimeUnit.SECONDS);
+        } finally {
+            TENANT.remove();
+        }
+        assertThat(seen).containsExactly("opener", "opener");
     }
 
     @Test

@@ -1,29 +1,23 @@
 package io.coordkit.id.segment;
 
+import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs calls to the id store in the background. All generators together use at most two daemon threads, which end when
  * idle. A task must not sleep or wait between calls: it schedules a new task instead. Thread-safe.
  */
 final class Prefetcher implements AutoCloseable {
-    static final String THREAD_PREFIX = "coordkit-segment-";
     static final int THREADS = 2;
     private static final Duration IDLE_THREAD = Duration.ofSeconds(10);
 
-    private final AtomicInteger started = new AtomicInteger();
     private final ScheduledThreadPoolExecutor executor;
 
     Prefetcher() {
-        executor = new ScheduledThreadPoolExecutor(THREADS, task -> {
-            Thread thread = new Thread(task, THREAD_PREFIX + started.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ScheduledThreadPoolExecutor(THREADS, Threads.ofOpener().factory("coordkit-segment"));
         executor.setKeepAliveTime(IDLE_THREAD.toNanos(), TimeUnit.NANOSECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

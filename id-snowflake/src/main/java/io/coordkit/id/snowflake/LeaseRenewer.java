@@ -4,6 +4,7 @@ import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerWindow;
+import io.coordkit.internal.Threads;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import java.time.Duration;
@@ -33,6 +34,7 @@ final class LeaseRenewer {
     private final LongSupplier ticker;
     private final ObjLongConsumer<WorkerWindow> onRenewed;
     private final Runnable onLost;
+    private final Threads threads = Threads.ofOpener();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable IdUnavailableException failure;
 
@@ -61,9 +63,7 @@ final class LeaseRenewer {
         if (lease.window().isEndless()) {
             return;
         }
-        Thread thread = new Thread(this::renewUntilClosed, "coordkit-worker-lease-" + tag);
-        thread.setDaemon(true);
-        thread.start();
+        threads.start("coordkit-worker-lease-" + tag, this::renewUntilClosed);
     }
 
     /** The error of the latest renewal, or null if it succeeded. */

@@ -10,8 +10,12 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.etcd.jetcd.Client;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -27,17 +31,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Clients of the application that values such as {@code app:etcd} name. */
 class ApplicationClientsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
     private final ApplicationContextRunner runner =
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(CoordkitAutoConfiguration.class));
@@ -95,6 +102,32 @@ class ApplicationClientsTest {
                     assertThat(outcome).isInstanceOf(Outcome.Committed.class);
                     assertThat(new JdbcTemplate(orders).queryForList("SELECT id FROM orders", Long.class))
                             .containsExactly(1L);
+                });
+    }
+
+    @Test
+    void lazyBean_isOpenedWithoutTheTenantOfItsFirstCaller() {
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        DataSource routing = new DelegatingDataSource(database("lazy")) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                seen.add(String.valueOf(TENANT.get()));
+                return super.getConnection();
+            }
+        };
+        runner.withBean(DataSource.class, () -> routing)
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withPropertyValues("coordkit.tcc.log=app:database")
+                .run(context -> {
+                    assertThat(seen).isEmpty();
+                    TENANT.set("caller");
+                    try {
+                        context.getBean(Tcc.class);
+                    } finally {
+                        TENANT.remove();
+                    }
+                    assertThat(seen).containsExactly("null");
                 });
     }
 

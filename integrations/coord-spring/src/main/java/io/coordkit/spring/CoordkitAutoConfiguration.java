@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
@@ -17,6 +18,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
@@ -40,16 +42,26 @@ public class CoordkitAutoConfiguration {
         return new ClosingOrder(beans);
     }
 
+    /** Is created at the start. With lazy initialization, the other beans are created by their first caller. */
+    @Bean
+    @Lazy(false)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Threads coordkitThreads() {
+        return Threads.ofOpener();
+    }
+
     @Bean(PARTS)
     CoordkitParts parts(
             CoordkitProperties properties,
             ConfigurableEnvironment environment,
             ConfigurableListableBeanFactory beans,
-            ObjectProvider<CoordObserver> observers) {
+            ObjectProvider<CoordObserver> observers,
+            Threads threads) {
         return new CoordkitParts(
                 SettingSource.read(properties, environment),
                 new ApplicationClients(beans, environment),
-                Observers.of(observers.orderedStream().toList()));
+                Observers.of(observers.orderedStream().toList()),
+                threads);
     }
 
     @Bean(LOCKS)

@@ -3,6 +3,7 @@ package io.coordkit.spring;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.Tcc;
@@ -23,11 +24,14 @@ final class CoordkitParts {
     private final Map<String, String> settings;
     private final ApplicationClients clients;
     private final CoordObserver observer;
+    private final Threads threads;
 
-    CoordkitParts(Map<String, String> settings, ApplicationClients clients, CoordObserver observer) {
+    /** @param threads have the inheritable values of the thread that started the application */
+    CoordkitParts(Map<String, String> settings, ApplicationClients clients, CoordObserver observer, Threads threads) {
         this.settings = settings;
         this.clients = clients;
         this.observer = observer;
+        this.threads = threads;
         refuseUnknownParts();
     }
 
@@ -65,6 +69,7 @@ final class CoordkitParts {
                 used.put(name, clients.find(key, value, bean));
             }
         });
-        return Coordkit.open(CoordkitConfig.fromMap(own).withClients(used), observer);
+        return threads.call(
+                "coordkit-open", () -> Coordkit.open(CoordkitConfig.fromMap(own).withClients(used), observer));
     }
 }

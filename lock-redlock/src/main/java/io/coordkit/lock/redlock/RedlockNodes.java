@@ -2,6 +2,7 @@ package io.coordkit.lock.redlock;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Threads;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import java.lang.management.ManagementFactory;
@@ -50,14 +51,14 @@ final class RedlockNodes implements AutoCloseable {
     record Access(String label, Supplier<RedisConnection> connect, BooleanSupplier answers) {}
 
     private RedlockNodes(List<Access> accesses, RedlockOptions options, LongSupplier ticker, boolean owned) {
-        AtomicInteger number = new AtomicInteger();
         this.owned = owned;
         this.connectors = new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE.toNanos(), TimeUnit.NANOSECONDS, new SynchronousQueue<>(), task -> {
-                    Thread thread = new Thread(task, "coordkit-redlock-connect-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                0,
+                Integer.MAX_VALUE,
+                IDLE.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new SynchronousQueue<>(),
+                Threads.ofOpener().factory("coordkit-redlock-connect"));
         NodeScripts scripts = NodeScripts.load();
         List<String> rules = List.of(Long.toString(options.maxTtl().toMillis()), Integer.toString(accesses.size()));
         NodeCheck check = new NodeCheck(scripts.inspect(), rules, START_LIMIT);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
@@ -40,9 +41,10 @@ final class CoordinatorThreads {
 
     private final Scheduler scheduler;
     private final Duration logTimeout;
-    private final ThreadPoolExecutor logThreads = Workers.named("coordkit-txn-log", LOG_THREADS, Integer.MAX_VALUE);
-    private final ThreadPoolExecutor workThreads = Workers.named("coordkit-txn-work", WORK_THREADS, Integer.MAX_VALUE);
-    private final ThreadPoolExecutor callThreads = Workers.named("coordkit-txn-call", CALL_THREADS, Integer.MAX_VALUE);
+    private final Threads factory = Threads.ofOpener();
+    private final ThreadPoolExecutor logThreads = factory.pool("coordkit-txn-log", LOG_THREADS);
+    private final ThreadPoolExecutor workThreads = factory.pool("coordkit-txn-work", WORK_THREADS);
+    private final ThreadPoolExecutor callThreads = factory.pool("coordkit-txn-call", CALL_THREADS);
 
     private final FewThreads calls;
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import io.coordkit.txn.spi.Inquiry;
@@ -31,7 +32,7 @@ public final class DetachedInquiries implements InquiryEndpoint {
     private DetachedInquiries(String name, InquiryEndpoint home, Scheduler scheduler) {
         this.home = home;
         this.scheduler = scheduler;
-        this.threads = Workers.named("coordkit-inquiry-" + name, THREADS, QUEUE);
+        this.threads = Threads.ofOpener().pool("coordkit-inquiry-" + name, THREADS, QUEUE);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -12,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +49,7 @@ public final class LogInquiries implements InquiryEndpoint {
      * threads. The caller closes the log.
      */
     public static InquiryEndpoint on(TxnLog log) {
-        AtomicInteger number = new AtomicInteger();
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, "coordkit-inquiry-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads = Threads.ofOpener().pool("coordkit-inquiry", THREADS);
         return new LogInquiries(log, threads, null, Set.of(), threads::shutdown);
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import io.coordkit.time.Uninterruptibly;
@@ -14,10 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +46,6 @@ public final class Membership implements AutoCloseable {
     private static final Duration LONGEST_RETRY_PAUSE = Duration.ofSeconds(1);
     /** How long a caller waits for a renewal that is due or under way. */
     private static final Duration RENEWAL_WAIT = Duration.ofSeconds(1);
-
-    private static final long IDLE_SECONDS = 10;
 
     private final TxnLog log;
     private final Duration lease;
@@ -85,21 +82,8 @@ public final class Membership implements AutoCloseable {
         this.scheduler = scheduler;
         this.threads = threads;
         this.reading = new Reading(joined, scheduler.nanoTime(), null);
-        this.renewals = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Membership::thread,
-                new DiscardPolicy());
-        this.renewals.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "coordkit-txn-lease");
-        thread.setDaemon(true);
-        return thread;
+        this.renewals = Threads.ofOpener().pool("coordkit-txn-lease", 1);
+        this.renewals.setRejectedExecutionHandler(new DiscardPolicy());
     }
 
     /**

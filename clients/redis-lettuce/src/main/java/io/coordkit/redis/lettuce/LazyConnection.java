@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.internal.Threads;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.api.StatefulConnection;
 import java.time.Duration;
@@ -24,6 +25,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
 
     private final Supplier<C> connect;
+    private final Threads threads = Threads.ofOpener();
     private final AtomicBoolean checking = new AtomicBoolean();
     private volatile @Nullable CompletableFuture<C> attempt;
     private volatile int replacements;
@@ -51,9 +53,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
         CompletableFuture<C> fresh = new CompletableFuture<C>().orTimeout(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
         attempt = fresh;
         Duration pause = latest == null ? Duration.ZERO : AFTER_FAILURE;
-        Thread thread = new Thread(() -> open(fresh, pause), "coordkit-redis-connect");
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = threads.start("coordkit-redis-connect", () -> open(fresh, pause));
         // If the client is closed meanwhile, Lettuce would wait for ever.
         var unused = fresh.exceptionally(failure -> {
             thread.interrupt();

@@ -1,5 +1,6 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockUnreachableException;
@@ -24,6 +25,7 @@ public final class StoreHealth {
     private final LockClient locks;
     private final Duration limit;
     private final LongSupplier ticker;
+    private final Threads threads = Threads.ofOpener();
     private @Nullable CompletableFuture<?> question;
     private @Nullable Long answeredAt;
     /** When the first request was sent that has no answer yet. Null after an answer. */
@@ -75,11 +77,7 @@ public final class StoreHealth {
             if (silentSince == null) {
                 silentSince = ticker.getAsLong();
             }
-            question = CompletableFuture.runAsync(this::request, task -> {
-                Thread thread = new Thread(task, "coordkit-health");
-                thread.setDaemon(true);
-                thread.start();
-            });
+            question = CompletableFuture.runAsync(this::request, task -> threads.start("coordkit-health", task));
         }
         return question;
     }

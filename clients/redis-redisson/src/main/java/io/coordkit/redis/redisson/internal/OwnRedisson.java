@@ -1,5 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.redis.internal.TlsProbe;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -45,9 +46,11 @@ final class OwnRedisson {
      * @throws org.redisson.client.RedisException if the client cannot connect
      */
     static RedissonClient create(Config config, int threads, List<String> uris) {
+        // Netty's event loops need threads of Netty's own class for their buffer caches.
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
                 threads, new DefaultThreadFactory("redisson-netty", true), NioIoHandler.newFactory());
-        ExecutorService workers = Executors.newFixedThreadPool(threads, new DefaultThreadFactory("redisson", true));
+        ExecutorService workers =
+                Executors.newFixedThreadPool(threads, Threads.ofOpener().factory("redisson"));
         config.setEventLoopGroup(loops).setExecutor(workers).setLazyInitialization(true);
         Redisson redisson;
         try {
@@ -79,7 +82,7 @@ final class OwnRedisson {
             timer.set(
                     services,
                     new HashedWheelTimer(
-                            new DefaultThreadFactory("redisson-timer", true),
+                            Threads.ofOpener().factory("redisson-timer"),
                             TICK.toMillis(),
                             TimeUnit.MILLISECONDS,
                             1024,
@@ -102,8 +105,7 @@ final class OwnRedisson {
                 .getConnectionManager()
                 .getEntrySet()
                 .size());
-        Thread thread = new DefaultThreadFactory("redisson-connect", true).newThread(connecting);
-        thread.start();
+        Thread thread = Threads.ofOpener().start("redisson-connect", connecting);
         try {
             if (!isDone(connecting, FIRST_CHECK)) {
                 refuseMismatch(uris);

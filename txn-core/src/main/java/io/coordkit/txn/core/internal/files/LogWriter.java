@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.files;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import java.io.IOException;
@@ -51,9 +52,7 @@ public final class LogWriter implements AutoCloseable {
      */
     public static LogWriter start(Opening opening) throws IOException {
         LogWriter writer = new LogWriter();
-        Thread thread = new Thread(() -> writer.run(opening), "coordkit-txn-log");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.ofOpener().start("coordkit-txn-log", () -> writer.run(opening));
         try {
             writer.opened.join();
             return writer;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.coordinator;
+package io.coordkit.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class WorkersTest {
+class WorkerPoolTest {
 
     /** The first task finds no thread, and the others find a busy or an idle one. */
     @Test
     void workForWhichNoThreadCanBeStarted_isDoneByThoseThatAreThere_orLater() throws Exception {
         AtomicInteger asked = new AtomicInteger();
-        ThreadPoolExecutor workers = Workers.madeBy(8, Integer.MAX_VALUE, task -> {
+        ThreadPoolExecutor workers = new WorkerPool(8, Integer.MAX_VALUE, task -> {
             if (asked.incrementAndGet() != 3) {
                 throw new OutOfMemoryError("unable to create native thread");
             }
