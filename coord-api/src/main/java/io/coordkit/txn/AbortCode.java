@@ -17,8 +17,9 @@ public enum AbortCode {
     /** The transaction was not decided before its deadline. */
     TIMED_OUT("timed-out"),
     /**
-     * The transaction was not decided before its deadline, because there was no capacity. Too many calls were running,
-     * or other transactions kept a participant's rows locked. Another transaction may succeed later.
+     * Other transactions were in the way. Too many calls were running, or a participant's rows stayed locked, until the
+     * deadline. Or a database of a two-phase commit rolled back because of a deadlock or a serialization failure. Run
+     * the work again, with a new global id.
      */
     BUSY("busy"),
     /**

@@ -13,7 +13,8 @@ public sealed interface Outcome<T> {
     /**
      * The transaction is committed, and the decision is durable. Every branch has been confirmed or will be.
      *
-     * @param value what the body returned in this run, even if an earlier run had already committed the gid
+     * @param value what the body returned in this run, even if an earlier run had already committed the gid. Null if
+     *     an earlier run had committed a two-phase commit, and the body failed in this run
      */
     record Committed<T>(String gid, T value) implements Outcome<T> {}
 

@@ -78,10 +78,11 @@ public interface TwoPhase extends TxnService {
          * body catches the failure.
          *
          * <p>If an earlier run with the same gid (global transaction id) is already decided, the writes of this body
-         * are rolled back, and the result is the earlier decision.
+         * are rolled back, and the result is the earlier decision. This also holds if this body fails, for example
+         * on a duplicate key. The value of an {@link Outcome.Committed} is then null.
          *
          * @throws TxnException if the body failed with a checked exception, which is the cause. An unchecked exception
-         *     is thrown as it is. In both cases, everything is rolled back
+         *     is thrown as it is. In both cases, everything that this run has written is rolled back
          * @throws LogUnavailableException if the log has not answered for the length of the coordinator's lease. No
          *     participant was called, and the gid can be run again
          * @throws InterruptedException if the thread is interrupted before the decision. The transaction is then

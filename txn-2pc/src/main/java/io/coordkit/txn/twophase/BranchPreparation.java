@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.Conflicts;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.Set;
 import javax.transaction.xa.XAException;
@@ -67,8 +68,10 @@ final class BranchPreparation {
                         xid,
                         database,
                         XaErrors.reason(e));
-                return new BranchReply.Refused(
-                        BranchReply.Code.BUSINESS, "database '" + database + "' rolled back its changes");
+                return XaErrors.isConflict(e)
+                        ? Conflicts.refusal(database)
+                        : new BranchReply.Refused(
+                                BranchReply.Code.BUSINESS, "database '" + database + "' rolled back its changes");
             }
             throw XaErrors.unanswered(database, "prepare", xid, e);
         }

@@ -2,10 +2,12 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.ParsedSql;
+import io.coordkit.txn.core.internal.Conflicts;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -116,7 +118,8 @@ final class BranchWork<P> {
             return new BranchReply.Refused(
                     BranchReply.Code.UNSUPPORTED, call + " has an unreadable payload: " + e.getMessage());
         } catch (SQLException | XAException | RuntimeException e) {
-            throw new TxnException(call + " failed and was rolled back: " + e.getMessage(), e);
+            String message = call + " failed and was rolled back: " + e.getMessage();
+            throw XaErrors.isConflict(e) ? new ParticipantBusyException(message, e) : new TxnException(message, e);
         } finally {
             if (!worked) {
                 database.forget(branch); // which waits for a statement that the work has left running
@@ -124,6 +127,9 @@ final class BranchWork<P> {
             end.cancel();
         }
         BranchReply reply = database.prepare(branch.xid());
+        if (Conflicts.isConflict(reply)) { // the coordinator repeats the call, so the work runs again
+            throw new ParticipantBusyException(call + " failed: " + Conflicts.reason(database.name()), null);
+        }
         if (readOnly && reply instanceof BranchReply.Done) {
             BranchReply unusedReply = database.end(branch.xid(), false);
             log.warn(

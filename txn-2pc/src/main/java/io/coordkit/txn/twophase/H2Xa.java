@@ -2,6 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.sql.CommitDurability;
+import io.coordkit.sql.DatabaseKind;
+import io.coordkit.txn.core.internal.sql.SqlStatements;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -12,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -26,6 +29,8 @@ import javax.transaction.xa.XAResource;
 final class H2Xa implements XaServer {
     private static final int NOT_FOUND = 90129;
     private static final String PREFIX = "XID|" + BranchXid.FORMAT + "|";
+    private static final Pattern CHANGES_SESSION =
+            Pattern.compile("^(SET|USE|DECLARE|CREATE .*TEMPORARY)\\b|:=|\\bSET ?\\( ?@");
 
     private final AtomicLong connections = new AtomicLong();
 
@@ -38,13 +43,26 @@ final class H2Xa implements XaServer {
                     "Database '" + resource + "' is on an H2 server, which rolls back prepared branches"
                             + " when it loses its client. Use embedded H2, MySQL or MariaDB");
         }
+        if (XaServer.strings(
+                        connection,
+                        "SELECT 1 FROM INFORMATION_SCHEMA.USERS WHERE USER_NAME = CURRENT_USER AND IS_ADMIN")
+                .isEmpty()) {
+            throw new ConfigurationException("Database '" + resource + "' does not let this account list or commit"
+                    + " prepared branches. Use an administrator of H2, or run ALTER USER ... ADMIN TRUE");
+        }
     }
 
     @Override
     public PooledXa open(XAConnection physical) throws SQLException {
         // H2 has no numbers for connections that recovery could use, so those of this process are counted.
         return new PooledXa(
-                this, physical, physical.getXAResource(), physical.getConnection(), connections.incrementAndGet(), "");
+                this,
+                physical,
+                physical.getXAResource(),
+                physical.getConnection(),
+                connections.incrementAndGet(),
+                "",
+                "");
     }
 
     /** False, because closing a connection waits until its statement has ended. */
@@ -65,7 +83,16 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public void endReadOnly(Connection connection) {}
+    public boolean changesSession(String sql) {
+        return SqlStatements.of(sql, DatabaseKind.H2).stream().anyMatch(CHANGES_SESSION.asPredicate());
+    }
+
+    /** A session of H2 cannot change its role. */
+    @Override
+    public void restoreRole(PooledXa connection, boolean sessionChanged) {}
+
+    @Override
+    public void reset(Connection connection, boolean readOnly) {}
 
     /**
      * Whether the branch has changed or locked rows. H2 treats the locks of {@code SELECT ... FOR UPDATE} as changes.

@@ -2,19 +2,22 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.sql.CommitDurability;
+import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.DriverSession;
+import io.coordkit.txn.core.internal.sql.SqlStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles XA on MySQL and MariaDB.
@@ -34,6 +37,8 @@ import javax.transaction.xa.XAResource;
 final class MySqlXa implements XaServer {
     private static final String LOCK_PREFIX = "ck2p ";
     private static final int NO_SUCH_CONNECTION = 1094; // ER_NO_SUCH_THREAD
+    private static final Pattern CHANGES_SESSION =
+            Pattern.compile("^(SET(?! STATEMENT)|USE|PREPARE|CREATE .*TEMPORARY)\\b|:=|\\bINTO ?@");
 
     private final Duration idleTimeout;
     private final Duration answerTimeout;
@@ -55,14 +60,15 @@ final class MySqlXa implements XaServer {
         XaServer.warnWithoutLimit(connection, resource);
         DriverSession.requireLasting(connection, resource);
         CommitDurability.require(connection);
-        List<String> engines = strings(
+        List<String> engines = XaServer.strings(
                 connection, "SELECT engine FROM information_schema.engines WHERE xa = 'YES' AND support <> 'NO'");
-        String standard = strings(connection, "SELECT @@default_storage_engine").get(0);
+        String standard =
+                XaServer.strings(connection, "SELECT @@default_storage_engine").get(0);
         if (engines.stream().noneMatch(standard::equalsIgnoreCase)) {
             throw new ConfigurationException("Database '" + resource + "' creates tables in the engine " + standard
                     + ", which does not support XA. Set default_storage_engine to one of " + engines);
         }
-        List<String> without = strings(
+        List<String> without = XaServer.strings(
                 connection,
                 "SELECT CONCAT(table_name, ' (', engine, ')') FROM information_schema.tables WHERE table_schema ="
                         + " SCHEMA() AND table_type = 'BASE TABLE' AND engine NOT IN (SELECT engine FROM"
@@ -80,17 +86,30 @@ final class MySqlXa implements XaServer {
         Connection connection = physical.getConnection();
         String token = UUID.randomUUID().toString();
         XaServer.limitAnswers(connection, answerTimeout);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SET SESSION wait_timeout = " + idleTimeout.toSeconds());
-        }
+        XaServer.execute(connection, "SET SESSION wait_timeout = " + idleTimeout.toSeconds());
         try (PreparedStatement query = connection.prepareStatement("SELECT CONNECTION_ID(), GET_LOCK(CONCAT('"
-                + LOCK_PREFIX + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)")) {
+                + LOCK_PREFIX + "', CONNECTION_ID()), 0), GET_LOCK(?, 0), CURRENT_ROLE()")) {
             query.setString(1, LOCK_PREFIX + token);
             try (ResultSet rows = query.executeQuery()) {
                 rows.next();
-                return new PooledXa(this, physical, physical.getXAResource(), connection, rows.getLong(1), token);
+                return new PooledXa(
+                        this,
+                        physical,
+                        physical.getXAResource(),
+                        connection,
+                        rows.getLong(1),
+                        token,
+                        "SET ROLE " + quoted(rows.getString(4)));
             }
         }
+    }
+
+    /** MySQL reports roles in the form that a statement needs. MariaDB reports a plain name, or null. */
+    private String quoted(@Nullable String role) {
+        if (role == null) {
+            return "NONE";
+        }
+        return isMariaDb ? '`' + role.replace("`", "``") + '`' : role;
     }
 
     @Override
@@ -117,15 +136,27 @@ final class MySqlXa implements XaServer {
     }
 
     @Override
-    public void endReadOnly(Connection connection) throws SQLException {
-        setReadOnly(connection, false);
+    public boolean changesSession(String sql) {
+        return SqlStatements.of(sql, DatabaseKind.MYSQL).stream().anyMatch(CHANGES_SESSION.asPredicate());
+    }
+
+    @Override
+    public void restoreRole(PooledXa connection, boolean sessionChanged) throws SQLException {
+        if (sessionChanged) {
+            XaServer.execute(connection.session(), connection.ownRole());
+        }
+    }
+
+    @Override
+    public void reset(Connection connection, boolean readOnly) throws SQLException {
+        if (readOnly) {
+            setReadOnly(connection, false);
+        }
     }
 
     private static void setReadOnly(Connection connection, boolean readOnly) throws SQLException {
         // The driver's setReadOnly would not work, because it assumes that MariaDB does not support this.
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SET SESSION TRANSACTION READ " + (readOnly ? "ONLY" : "WRITE"));
-        }
+        XaServer.execute(connection, "SET SESSION TRANSACTION READ " + (readOnly ? "ONLY" : "WRITE"));
     }
 
     @Override
@@ -175,16 +206,5 @@ final class MySqlXa implements XaServer {
     @Override
     public boolean preparedOutlivesConnection() {
         return true;
-    }
-
-    private static List<String> strings(Connection connection, String sql) throws SQLException {
-        List<String> found = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-                found.add(rows.getString(1));
-            }
-        }
-        return found;
     }
 }

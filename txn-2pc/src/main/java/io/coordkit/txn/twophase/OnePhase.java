@@ -1,10 +1,13 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.Coordinator;
+import io.coordkit.txn.core.internal.Conflicts;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 final class OnePhase {
     private static final Logger log = LoggerFactory.getLogger(OnePhase.class);
-    /** PostgreSQL's SQL state for statements after a failed one. */
-    private static final String ABORTED = "25P02";
 
     private final List<OpenDatabase> databases = new ArrayList<>();
     private final Map<OpenDatabase, OnePhaseOutcomes> outcomes = new ConcurrentHashMap<>();
@@ -69,7 +70,7 @@ final class OnePhase {
         String gid = branch.xid().gid();
         String reason = "it was decided before";
         try {
-            branch.takeBack(); // the transaction's body must not write after the outcome
+            branch.finishBody(); // the transaction's body must not write after the outcome
             if (of(database).commit(branch.session(), gid)) {
                 database.commitOnePhase(branch);
                 return new TxnStatus(gid, TxnState.COMMITTED, "", branch.xid().deadline(), false, "");
@@ -77,11 +78,13 @@ final class OnePhase {
             database.forget(branch);
         } catch (SQLException | XAException | RuntimeException e) {
             database.discard(branch);
-            reason = "database '" + database.name() + "' did not commit it"; // callers may show this to customers
+            reason = XaErrors.isConflict(e) // callers may show the reason to customers
+                    ? Conflicts.reason(database.name())
+                    : "database '" + database.name() + "' did not commit it";
             log.warn(
-                    "{}: {} in one phase. Reading the outcome from that database. Cause: {}",
+                    "{}: database '{}' did not commit it in one phase. Reading the outcome from that database. Cause: {}",
                     branch.xid(),
-                    reason,
+                    database.name(),
                     XaErrors.reason(e));
         }
         TxnStatus here = abort(database, gid, reason);
@@ -132,31 +135,43 @@ final class OnePhase {
      */
     Optional<TxnStatus> committed(String gid) {
         return databases.stream()
-                .flatMap(database -> ask(database, gid, () -> {
-                            OnePhaseOutcomes rows = of(database);
-                            return database.ask(connection -> rows.find(connection, gid));
-                        })
-                        .stream())
+                .flatMap(database -> stored(database, gid).stream())
                 .filter(status -> status.state().isCommit())
                 .findFirst();
     }
 
-    /** Whether the branch's database has stored an outcome of an earlier run of the same transaction. */
-    boolean hasOutcome(OpenDatabase database, XaBranch branch) {
-        return ask(database, branch.xid().gid(), () -> find(database, branch)).isPresent();
+    /**
+     * Returns the cause if a database has aborted the transaction alone because of a concurrent transaction.
+     *
+     * @throws TxnException if a database does not answer
+     */
+    Optional<AbortCause> conflict(String gid) {
+        return databases.stream()
+                .filter(database -> stored(database, gid)
+                        .filter(status -> status.reason().equals(Conflicts.reason(database.name())))
+                        .isPresent())
+                .findFirst()
+                .filter(database -> committed(gid).isEmpty())
+                .map(database -> new AbortCause(AbortCode.BUSY, database.name(), ""));
     }
 
-    /** Uses another connection after a failed statement, because PostgreSQL then refuses queries in the branch. */
-    private Optional<TxnStatus> find(OpenDatabase database, XaBranch branch) throws SQLException {
-        OnePhaseOutcomes rows = of(database);
+    private Optional<TxnStatus> stored(OpenDatabase database, String gid) {
+        return ask(database, gid, () -> {
+            OnePhaseOutcomes rows = of(database);
+            return database.ask(connection -> rows.find(connection, gid));
+        });
+    }
+
+    /** Whether the branch's database has stored an outcome of an earlier run of the same transaction. */
+    boolean hasOutcome(OpenDatabase database, XaBranch branch) {
         String gid = branch.xid().gid();
         try {
-            return rows.find(branch.session(), gid);
+            branch.finishBody();
+            return of(database).find(branch.session(), gid).isPresent();
+        } catch (XAException e) { // the branch cannot be committed, and may refuse queries
+            return stored(database, gid).isPresent();
         } catch (SQLException e) {
-            if (ABORTED.equals(e.getSQLState())) {
-                return database.ask(connection -> rows.find(connection, gid));
-            }
-            throw e;
+            throw unanswered(database, gid, e);
         }
     }
 
@@ -170,11 +185,15 @@ final class OnePhase {
         try {
             return question.ask();
         } catch (SQLException e) {
-            throw new TxnException(
-                    "Database '" + database.name() + "' did not tell the outcome of transaction '" + gid + "': "
-                            + e.getMessage(),
-                    e);
+            throw unanswered(database, gid, e);
         }
+    }
+
+    private static TxnException unanswered(OpenDatabase database, String gid, SQLException e) {
+        return new TxnException(
+                "Database '" + database.name() + "' did not tell the outcome of transaction '" + gid + "': "
+                        + e.getMessage(),
+                e);
     }
 
     /** Deletes outcomes that are older than the retention. */

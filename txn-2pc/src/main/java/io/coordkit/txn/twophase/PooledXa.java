@@ -13,8 +13,17 @@ import javax.transaction.xa.XAResource;
  *     may give the same number to another connection
  * @param token a random text that no other connection has, for {@link XaServer#endConnection}; empty if the server
  *     needs none
+ * @param ownRole the statement that restores the role with which the connection was opened, see {@link
+ *     XaServer#restoreRole}; empty if the server needs none
  */
-record PooledXa(XaServer server, XAConnection physical, XAResource xa, Connection session, long number, String token) {
+record PooledXa(
+        XaServer server,
+        XAConnection physical,
+        XAResource xa,
+        Connection session,
+        long number,
+        String token,
+        String ownRole) {
     private static final int VALIDATION_SECONDS = 2;
 
     boolean isValid() {

@@ -12,10 +12,12 @@ import javax.transaction.xa.Xid;
 record PostgresXaResource(XAResource driver) implements XAResource {
     private static final String NO_SUCH_BRANCH = "42704";
 
+    /** The driver also prepares the branch if it answers that the branch was read-only and has ended. */
     @Override
     public int prepare(Xid xid) throws XAException {
         try {
-            return driver.prepare(xid);
+            driver.prepare(xid);
+            return XA_OK;
         } catch (XAException e) {
             throw unprepared(e);
         }

@@ -249,12 +249,11 @@ final class ThreePhaseBranches implements AutoCloseable {
             log.error(
                     "{} had {} before it heard the decision, but its transaction is {}: the databases differ."
                             + " Correct the data by hand,"
-                            + " then call admin().force(\"{}\", {}, reason) at the coordinator",
+                            + " then call admin().force(...) at the coordinator for the entry that"
+                            + " admin().needingAttention(...) lists",
                     name,
                     state == State.COMMITTED_ALONE ? "committed" : "rolled back",
-                    commit ? "committed" : "aborted",
-                    name.gid(),
-                    commit);
+                    commit ? "committed" : "aborted");
         }
     }
 

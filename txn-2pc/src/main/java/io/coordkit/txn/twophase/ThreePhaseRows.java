@@ -6,6 +6,7 @@ import io.coordkit.sql.SqlErrors;
 import io.coordkit.sql.SqlSchema;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.ParsedSql;
+import io.coordkit.txn.core.internal.Divergences;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.Connection;
@@ -318,7 +319,8 @@ final class ThreePhaseRows {
 
     /**
      * Returns the questions to ask about branches that have committed or rolled back by themselves, and whose decision
-     * is not known yet. If there are many such branches, chooses some at random.
+     * is not known yet. Each question reports what its branch did. If there are many such branches, chooses
+     * some at random.
      */
     List<Inquiry> withoutDecision() {
         return ask(handle -> handle.createQuery(
@@ -331,10 +333,15 @@ final class ThreePhaseRows {
 
     private static Inquiry inquiry(ResultSet row) throws SQLException {
         Instant deadline = Instant.ofEpochMilli(row.getLong("deadline_ms"));
+        boolean committed = State.of(row.getString("state")).isCommit();
         return new Inquiry(
                 row.getString("gid"),
                 row.getString("branch"),
-                new TxnOrigin(row.getString("home"), row.getString("coordinator"), 1, deadline));
+                new TxnOrigin(
+                        row.getString("home"),
+                        row.getString("coordinator"),
+                        Divergences.reportingEpoch(committed),
+                        deadline));
     }
 
     /** The branches that have committed or rolled back by themselves, the latest first. */

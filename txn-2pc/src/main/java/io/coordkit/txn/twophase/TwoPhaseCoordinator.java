@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.time.SystemScheduler;
+import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.InDoubt;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnAdmin;
@@ -72,6 +73,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     private final AtomicInteger serial = new AtomicInteger();
     private final @Nullable OnePhase onePhase;
+    private final EarlierRuns earlierRuns = new EarlierRuns(this::outcome);
     private final List<InDoubtScan> scans;
 
     private TwoPhaseCoordinator(
@@ -96,7 +98,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     @Override
     public TwoPhaseCall begin(String gid) {
-        return new TwoPhaseRun(gid, coordinator(), databases, onePhase, scheduler, current, serial);
+        return new TwoPhaseRun(gid, coordinator(), databases, onePhase, earlierRuns, scheduler, current, serial);
     }
 
     /**
@@ -119,6 +121,13 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         return onePhase == null
                 ? super.resolve(gid)
                 : onePhase.resolve(gid, "resolved before it was decided", coordinator());
+    }
+
+    @Override
+    public Optional<AbortCause> abortCause(String gid) {
+        return super.abortCause(gid)
+                .or(() ->
+                        onePhase == null || super.outcome(gid).isPresent() ? Optional.empty() : onePhase.conflict(gid));
     }
 
     @Override
@@ -148,6 +157,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     public void close() {
         scheduler.close();
         threads.shutdown();
+        earlierRuns.close();
         super.close();
         databases.values().forEach(OpenDatabase::close);
     }

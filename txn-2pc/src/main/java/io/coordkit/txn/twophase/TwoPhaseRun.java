@@ -22,16 +22,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A two-phase commit that the application has begun but not run yet. Collects its options, then runs it. Not
  * thread-safe.
  */
 final class TwoPhaseRun implements TwoPhaseCall {
+    private static final Logger log = LoggerFactory.getLogger(TwoPhaseRun.class);
+
     private final String gid;
     private final Coordinator coordinator;
     private final Map<String, OpenDatabase> databases;
     private final @Nullable OnePhase onePhase;
+    private final EarlierRuns earlierRuns;
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
     private final AtomicInteger serial;
@@ -47,6 +52,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             Coordinator coordinator,
             Map<String, OpenDatabase> databases,
             @Nullable OnePhase onePhase,
+            EarlierRuns earlierRuns,
             Scheduler scheduler,
             ThreadLocal<XaTransaction> current,
             AtomicInteger serial) {
@@ -54,6 +60,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
         this.coordinator = coordinator;
         this.databases = databases;
         this.onePhase = onePhase;
+        this.earlierRuns = earlierRuns;
         this.scheduler = scheduler;
         this.current = current;
         this.serial = serial;
@@ -102,9 +109,17 @@ final class TwoPhaseRun implements TwoPhaseCall {
         Start start = coordinator.start(terms);
         XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, serial);
         Scheduled end = scheduler.schedule(terms.timeout(), tx::expire);
+        long began = scheduler.nanoTime();
         boolean handedOver = false;
         try {
-            T value = inside(body, tx);
+            T value;
+            try {
+                value = inside(body, tx);
+            } catch (RuntimeException failure) {
+                tx.rollback();
+                end.cancel();
+                return earlierOutcome(terms.timeout().minusNanos(scheduler.nanoTime() - began), failure);
+            }
             Optional<XaTransaction.OnlyBranch> only = committing == null ? Optional.empty() : tx.onlyBranch();
             if (committing != null
                     && only.isPresent()
@@ -140,6 +155,14 @@ final class TwoPhaseRun implements TwoPhaseCall {
         }
     }
 
+    /** Returns the outcome of an earlier run with this gid. If none is known, throws the failure of this run's body. */
+    @SuppressWarnings("NullAway") // the body has returned no value, see Outcome.Committed
+    private <T> Outcome<T> earlierOutcome(Duration left, RuntimeException failure) {
+        TxnStatus earlier = earlierRuns.find(gid, left).orElseThrow(() -> failure);
+        log.info("Transaction {}: its body has failed, but an earlier run has decided it", gid, failure);
+        return Coordinator.answer(earlier, null);
+    }
+
     private <T> T join(TwoPhaseBody<T> body, XaTransaction outer) {
         try {
             return call(body, outer);
@@ -167,7 +190,8 @@ final class TwoPhaseRun implements TwoPhaseCall {
         } catch (SQLException e) {
             throw new TxnException(
                     Kind.REFUSED,
-                    "Transaction '" + tx.gid() + "' was rolled back, because its body failed: " + e.getMessage(),
+                    "The body of transaction '" + tx.gid() + "' failed, and the writes of this run were rolled back: "
+                            + e.getMessage(),
                     e);
         }
     }

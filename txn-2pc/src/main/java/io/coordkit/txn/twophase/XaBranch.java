@@ -1,6 +1,5 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.core.BorrowedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,7 +22,11 @@ final class XaBranch {
     private final BranchXid xid;
     private final XaServer server;
     private final boolean readOnly;
+    private final SessionWatch watch;
     private final BorrowedConnection lent;
+
+    /** Whether {@link #finishBody} has succeeded; guarded by the lock. */
+    private boolean bodyFinished;
     /** Held during each XA call. */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -52,7 +55,8 @@ final class XaBranch {
         this.xid = xid;
         this.server = server;
         this.readOnly = readOnly;
-        this.lent = BorrowedConnection.of(connection.session(), xid.gid());
+        this.watch = new SessionWatch(connection.session(), server);
+        this.lent = BorrowedConnection.of(watch.connection(), xid.gid());
     }
 
     /**
@@ -71,15 +75,13 @@ final class XaBranch {
     }
 
     /**
-     * Makes the connection ready for the next branch, which may write. Returns false if that fails. Call this after the
-     * branch has ended.
+     * Makes the connection ready for the next branch, which may write. Returns false if that fails, or if the body has
+     * changed the session. Call this after the branch has ended.
      */
     boolean resetForReuse() {
         try {
-            if (readOnly) {
-                server.endReadOnly(connection.session());
-            }
-            return true;
+            server.reset(connection.session(), readOnly);
+            return !watch.hasChanged();
         } catch (SQLException | RuntimeException e) { // some drivers report a lost connection by a runtime exception
             return false;
         }
@@ -98,14 +100,9 @@ final class XaBranch {
         return lent.connection();
     }
 
-    /** The connection for Coordkit's own rows. Use it only before or after the transaction's body. */
+    /** The connection for Coordkit's own rows. Use it only before the body, or after {@link #finishBody}. */
     Connection session() {
         return connection.session();
-    }
-
-    /** Refuses new statements of the transaction's body, and waits for the running one. */
-    void takeBack() {
-        lent.takeBack();
     }
 
     /**
@@ -167,16 +164,33 @@ final class XaBranch {
     }
 
     /**
-     * Ends the part of the branch in which the transaction's body can write. Waits for a running statement.
-     * {@link #abort} can close the connection during this wait.
+     * Ends the part of the branch in which the transaction's body can write, and restores the role of the account.
+     * Waits for a running statement. {@link #abort} can close the connection during this wait.
+     *
+     * @throws XAException if the branch cannot be committed
      */
+    void finishBody() throws XAException {
+        lent.takeBack();
+        acquire();
+        try {
+            requireConnection();
+            if (state == State.ACTIVE && !bodyFinished) {
+                requireWhole(); // comes first, because it runs deferred triggers, which need the body's role
+                guarded(() -> server.restoreRole(connection, watch.hasChanged()));
+                bodyFinished = true;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends all writes of the branch (XA end), also those of Coordkit. See {@link #finishBody}. */
     void end() throws XAException {
-        takeBack();
+        finishBody();
         acquire();
         try {
             requireConnection();
             if (state == State.ACTIVE) {
-                requireWhole();
                 guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
                 state = State.IDLE;
             }
@@ -257,7 +271,7 @@ final class XaBranch {
     }
 
     void rollback() throws XAException {
-        takeBack();
+        lent.takeBack();
         acquire();
         try {
             requireConnection();
@@ -289,7 +303,7 @@ final class XaBranch {
         try {
             lent.requireWhole();
         } catch (SQLException e) {
-            int code = SqlErrors.isContention(e) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK;
+            int code = XaErrors.isConflict(e) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK;
             throw failure(code, String.valueOf(e.getMessage()), e);
         }
     }

@@ -1,8 +1,10 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.sql.Secrets;
+import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;
+import java.sql.SQLException;
 import javax.transaction.xa.XAException;
 
 /** Tells what the failure of an XA call means for the branch. */
@@ -12,6 +14,23 @@ final class XaErrors {
     /** Whether the database has rolled the branch back. */
     static boolean isRollback(XAException e) {
         return e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
+    }
+
+    /**
+     * Whether a branch has failed because of a concurrent transaction, so that another run may succeed. Only the first
+     * failure counts, which is the innermost cause.
+     */
+    static boolean isConflict(Throwable failure) {
+        boolean conflict = false;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK) {
+                return true;
+            }
+            if (cause instanceof SQLException) {
+                conflict = SqlErrors.isContention(cause);
+            }
+        }
+        return conflict;
     }
 
     /**
@@ -62,7 +81,7 @@ final class XaErrors {
 
     private static String meaning(XAException e) {
         return switch (e.errorCode) {
-            case XAException.XA_RBDEADLOCK -> "rolled back after a deadlock";
+            case XAException.XA_RBDEADLOCK -> "rolled back after a conflict with another transaction";
             case XAException.XA_RBTIMEOUT -> "rolled back after a timeout";
             case XAException.XA_HEURCOM -> "committed by itself";
             case XAException.XA_HEURRB -> "rolled back by itself";

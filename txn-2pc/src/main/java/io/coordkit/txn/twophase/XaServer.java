@@ -2,8 +2,11 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -75,8 +78,37 @@ interface XaServer {
         return false;
     }
 
-    /** Makes a connection accept writes again, after a read-only branch has ended. */
-    void endReadOnly(Connection connection) throws SQLException;
+    /** Whether an SQL text may change the session, so that the change outlasts the transaction. */
+    boolean changesSession(String sql);
+
+    /**
+     * Restores the role of the connection's account in an open branch, after the transaction's body. Coordkit's own
+     * statements need the account's rights.
+     *
+     * @param sessionChanged whether the body was seen to change the session
+     */
+    void restoreRole(PooledXa connection, boolean sessionChanged) throws SQLException;
+
+    /** Undoes what {@link #start} has changed in the connection. Call this after the branch has ended. */
+    void reset(Connection connection, boolean readOnly) throws SQLException;
+
+    static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** Returns the first column of a query's rows. */
+    static List<String> strings(Connection connection, String sql) throws SQLException {
+        List<String> found = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                found.add(rows.getString(1));
+            }
+        }
+        return found;
+    }
 
     /** Whether a read-only branch has changed or locked rows. Always false if the server itself refuses writes. */
     boolean hasChanged(Connection connection) throws SQLException;

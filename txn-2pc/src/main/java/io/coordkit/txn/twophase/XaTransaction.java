@@ -34,6 +34,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     private final AtomicInteger serial;
     private final Map<String, XaBranch> begun = new LinkedHashMap<>();
     private final Set<String> readOnly = new HashSet<>();
+    private boolean rolledBack;
     private volatile boolean expired;
     private volatile boolean returned;
 
@@ -198,9 +199,12 @@ public final class XaTransaction implements TwoPhaseTransaction {
                 : Optional.empty();
     }
 
-    /** Rolls back all branches. Call this only before any of them was asked to prepare. */
+    /** Rolls back all branches. Call this only before any of them was asked to prepare. Idempotent. */
     void rollback() {
-        begun.forEach((resource, branch) -> database(resource).forget(branch));
+        if (!rolledBack) {
+            rolledBack = true;
+            begun.forEach((resource, branch) -> database(resource).forget(branch));
+        }
     }
 
     /**

@@ -66,8 +66,8 @@ public final class Enlistment {
     public void fail(String joined, Throwable cause) {
         if (broken == null) {
             broken = new TxnException(
-                    "Transaction '" + gid + "' is rolled back, because '" + joined + "', which had joined it, failed: "
-                            + cause.getMessage(),
+                    "This run of transaction '" + gid + "' has no effect, because '" + joined
+                            + "', which had joined it, failed: " + cause.getMessage(),
                     cause);
         }
     }

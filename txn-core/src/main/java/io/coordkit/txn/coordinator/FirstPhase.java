@@ -4,6 +4,7 @@ import io.coordkit.internal.LogContext;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.coordinator.MissingVote.Reason;
+import io.coordkit.txn.core.internal.Conflicts;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -211,6 +212,10 @@ final class FirstPhase {
                         name(branch),
                         operation,
                         Answers.line(refused, null));
+            }
+            if (Conflicts.isConflict(refused)) {
+                abort(new AbortCause(AbortCode.BUSY, branch.participant(), ""), refused.reason());
+                return;
             }
             abort(
                     refused.code() == Code.BUSINESS

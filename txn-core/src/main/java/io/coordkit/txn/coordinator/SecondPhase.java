@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.observe.CoordEvent;
+import io.coordkit.txn.core.internal.Divergences;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -12,6 +13,8 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +45,10 @@ final class SecondPhase {
     private final Runnable lost;
     private final AtomicInteger open;
     private final ConcurrentMap<String, BranchProgress> progress = new ConcurrentSkipListMap<>();
+
+    /** The ids of the branches that have done the opposite of the decision. */
+    private final Set<String> diverged = ConcurrentHashMap.newKeySet();
+
     private volatile boolean stopped;
 
     /**
@@ -122,6 +129,7 @@ final class SecondPhase {
         } else if (reply instanceof BranchReply.Refused refused && refused.code() == Code.STALE_EPOCH) {
             runtime.threads().onLogThread(() -> stale(branch, attempt, refused));
         } else if (reply instanceof BranchReply.Refused refused && refused.code() == Code.HEURISTIC) {
+            diverged.add(branch.id());
             giveUp(branch, attempt, Answers.line(refused, null));
         } else if (reply instanceof BranchReply.Refused refused) {
             refused(branch, attempt, refused);
@@ -220,6 +228,8 @@ final class SecondPhase {
     /** Stores the mark, unless another coordinator has taken over the transaction. */
     private void mark(String problems, int failures) {
         try {
+            boolean committed = !transaction.state().isCommit();
+            diverged.forEach(branch -> Divergences.list(runtime.log(), transaction.gid(), branch, committed));
             if (!isLost()) {
                 runtime.log().needAttention(transaction.gid(), problems);
             }

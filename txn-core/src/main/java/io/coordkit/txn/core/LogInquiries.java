@@ -1,6 +1,7 @@
 package io.coordkit.txn.core;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.txn.core.internal.Divergences;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -79,9 +80,11 @@ public final class LogInquiries implements InquiryEndpoint {
         String coordinator = LogIdentity.own(inquiry.origin().coordinator(), this::identity, replaced);
         TxnProposal abort = new TxnProposal(
                 inquiry.gid(), Decision.abort(REASON), inquiry.origin().deadline(), coordinator, List.of());
-        return log.resolve(abort)
+        InquiryReply answer = log.resolve(abort)
                 .map(transaction -> InquiryReply.of(transaction, inquiry.branch()))
                 .orElseGet(InquiryReply.Undecided::new);
+        Divergences.check(log, inquiry, answer);
+        return answer;
     }
 
     private String identity() {

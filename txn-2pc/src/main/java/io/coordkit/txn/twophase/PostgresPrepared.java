@@ -1,0 +1,52 @@
+package io.coordkit.txn.twophase;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Lists the prepared branches in a database of PostgreSQL, also those of other accounts. */
+final class PostgresPrepared {
+    /** The name that the driver gives to a branch: the format, the gid and the qualifier, the last two in Base64. */
+    private static final Pattern NAME =
+            Pattern.compile(BranchXid.FORMAT + "_([A-Za-z0-9+/=\\s]+)_([A-Za-z0-9+/=\\s]+)");
+
+    private PostgresPrepared() {}
+
+    /** Returns each prepared branch of Coordkit with the account that it belongs to. */
+    static Map<BranchXid, String> accounts(Connection connection) throws SQLException {
+        Map<BranchXid, String> accounts = new LinkedHashMap<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(
+                        "SELECT gid, owner FROM pg_catalog.pg_prepared_xacts WHERE database = current_database()")) {
+            while (rows.next()) {
+                String account = String.valueOf(rows.getString("owner"));
+                parse(rows.getString("gid")).ifPresent(xid -> accounts.put(xid, account));
+            }
+        }
+        return accounts;
+    }
+
+    private static Optional<BranchXid> parse(String name) {
+        Matcher parts = NAME.matcher(name);
+        try {
+            return parts.matches()
+                    ? BranchXid.parse(decoded(parts.group(1)), decoded(parts.group(2)))
+                    : Optional.empty();
+        } catch (IllegalArgumentException notBase64) {
+            return Optional.empty();
+        }
+    }
+
+    /** Old versions of the driver break long texts into lines. */
+    private static String decoded(String base64) {
+        return new String(Base64.getMimeDecoder().decode(base64), StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,149 @@
+package io.coordkit.txn.twophase;
+
+import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.TwoPhase;
+import io.coordkit.txn.TwoPhase.TwoPhaseBody;
+import io.coordkit.txn.TwoPhaseTransaction;
+import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.spi.TxnOrigin;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import javax.sql.XADataSource;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.jdbi.v3.core.Jdbi;
+
+/** A new database with the table {@code item}, and a transaction log. Closes what a test has opened on them. */
+final class TestShop implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    enum Kind {
+        H2,
+        MARIADB,
+        POSTGRESQL
+    }
+
+    private final String name = "shop_" + UUID.randomUUID().toString().replace("-", "");
+    private final String url;
+    private final JdbcConnectionPool logDatabase =
+            JdbcConnectionPool.create("jdbc:h2:mem:log_" + name + ";WRITE_DELAY=0", "sa", "");
+    private final TxnLog log = SqlTxnLog.using(logDatabase);
+    private final Deque<Runnable> closing = new ArrayDeque<>(List.of(logDatabase::dispose));
+
+    TestShop(Kind kind) {
+        url = switch (kind) {
+            case H2 -> Servers.shared().h2().createDatabase(name);
+            case MARIADB -> Servers.shared().mariaDb().createDatabase(name);
+            case POSTGRESQL -> Servers.shared().postgreSql().createDatabase(name);
+        };
+        execute("CREATE TABLE item (id VARCHAR(64) PRIMARY KEY)");
+    }
+
+    /** The name of the database. No other test uses names that begin with it. */
+    String name() {
+        return name;
+    }
+
+    String url() {
+        return url;
+    }
+
+    XADataSource source() {
+        return XaSources.of(url);
+    }
+
+    TxnLog log() {
+        return log;
+    }
+
+    void execute(String... statements) {
+        Jdbi.create(url).useHandle(db -> List.of(statements).forEach(db::execute));
+    }
+
+    List<String> query(String sql) {
+        return Jdbi.create(url)
+                .withHandle(db -> db.select(sql).mapTo(String.class).list());
+    }
+
+    List<String> items() {
+        return query("SELECT id FROM item ORDER BY id");
+    }
+
+    /** A coordinator that knows the database as "shop". */
+    TwoPhaseCoordinator.Builder builder(XaDatabase database, boolean onePhase) {
+        TwoPhaseCoordinator.Builder builder =
+                TwoPhaseCoordinator.builder().log(log).lease(PATIENCE).database(database);
+        return onePhase ? builder.onePhase() : builder;
+    }
+
+    TwoPhase coordinator(XADataSource source, boolean onePhase) {
+        return open(builder(XaDatabase.of("shop", source), onePhase));
+    }
+
+    TwoPhase open(TwoPhaseCoordinator.Builder builder) {
+        TwoPhase coordinator = builder.open();
+        closing.push(coordinator::close);
+        return coordinator;
+    }
+
+    /** A participant whose log never decides. */
+    static XaParticipant.Builder<byte[]> participant(XaDatabase database, XaParticipant.Work<byte[]> work) {
+        return XaParticipant.on(database, work, bytes -> bytes)
+                .asks("home", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()));
+    }
+
+    XaParticipant<byte[]> open(XaParticipant.Builder<byte[]> builder) {
+        XaParticipant<byte[]> participant = builder.open();
+        closing.push(participant::close);
+        return participant;
+    }
+
+    static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body) throws InterruptedException {
+        return coordinator.begin(gid).timeout(PATIENCE).awaitPhase2(PATIENCE).run(body);
+    }
+
+    /** Runs statements in the transaction, and returns "done". */
+    static String write(TwoPhaseTransaction tx, String... statements) throws SQLException {
+        try (Statement statement = tx.connection("shop").createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+        return "done";
+    }
+
+    static String insert(String id) {
+        return "INSERT INTO item VALUES ('" + id + "')";
+    }
+
+    static BranchReply call(BranchEndpoint participant, String gid, Operation operation) {
+        return call(participant, gid, operation, Instant.now().plus(PATIENCE));
+    }
+
+    static BranchReply call(BranchEndpoint participant, String gid, Operation operation, Instant deadline) {
+        TxnOrigin origin = new TxnOrigin("home", "dead/1", 1, deadline);
+        return participant
+                .call(new BranchCall(gid, "1", "shop", operation, 1, origin, Payload.of(new byte[1]), ""))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Override
+    public void close() {
+        closing.forEach(Runnable::run);
+    }
+}
