@@ -1,6 +1,7 @@
 package io.coordkit.txn.core;
 
 import io.coordkit.txn.core.internal.sql.CommitGuard;
+import io.coordkit.txn.core.internal.sql.LentPgDriver;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -32,7 +33,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection with an open transaction, for code that must not end the transaction. The connection refuses
  * {@code commit} and {@code rollback}. It also refuses statements that make the database commit the transaction first,
- * such as {@code TRUNCATE}. Refused statements never run.
+ * such as {@code TRUNCATE}. Refused statements never run. Calls that change nothing, such as
+ * {@code setAutoCommit(false)}, are allowed. {@code unwrap} returns only wrappers: of JDBC's interfaces, and of
+ * PostgreSQL's {@code PGConnection} for {@code COPY}.
  *
  * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they refuse all calls, also
  * on other threads. So code that is still running cannot write into the next transaction on the connection. As
@@ -51,6 +54,7 @@ public final class BorrowedConnection {
     private final String gid;
     private final CommitGuard keeper;
     private final Connection connection;
+    private final LentPgDriver driver;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition answered = lock.newCondition();
     /** Calls that the original connection has not answered; guarded by the lock. */
@@ -64,6 +68,7 @@ public final class BorrowedConnection {
         this.gid = gid;
         this.keeper = new CommitGuard(session, gid, doubt);
         this.connection = (Connection) proxy(Connection.class, new Lent(session, null, false));
+        this.driver = new LentPgDriver(session, connection, keeper, this::whileLent);
     }
 
     /** Lends a connection with an open transaction to code. Messages name the transaction by its global id (gid). */
@@ -132,6 +137,11 @@ public final class BorrowedConnection {
         } finally {
             lock.unlock();
         }
+        try {
+            driver.endCopy();
+        } catch (ReflectiveOperationException e) {
+            log.debug("A COPY of transaction '{}' could not be ended", gid, e);
+        }
         open.forEach(statement -> {
             try {
                 statement.close();
@@ -152,6 +162,26 @@ public final class BorrowedConnection {
      */
     public void requireWhole() throws SQLTransactionRollbackException {
         keeper.requireWhole();
+    }
+
+    /** Runs a call, unless the connection has been taken back. */
+    private @Nullable Object whileLent(Method method, CommitGuard.Call call) throws Throwable {
+        if (!enter()) {
+            return switch (method.getName()) {
+                case "isClosed" -> true;
+                case "isActive" -> false; // of a COPY
+                default ->
+                    throw refusal(
+                            method,
+                            "The connection of transaction '" + gid
+                                    + "' is unavailable: the transaction's body has returned");
+            };
+        }
+        try {
+            return call.run();
+        } finally {
+            leave();
+        }
     }
 
     /**
@@ -205,31 +235,38 @@ public final class BorrowedConnection {
                 case "toString" -> target + ", lent to transaction '" + gid + "'";
                 case "close" ->
                     target instanceof Connection ? null : close(method, arguments); // allowed after takeBack, too
-                default -> inTime(proxy, method, arguments);
+                default -> whileLent(method, () -> inTime(proxy, method, arguments));
             };
         }
 
         private @Nullable Object inTime(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-            if (!enter()) {
-                if (method.getName().equals("isClosed")) {
-                    return true;
-                }
-                throw refusal(
-                        method,
-                        "The connection of transaction '" + gid
-                                + "' is unavailable: the transaction's body has returned");
+            if (target instanceof Connection session
+                    && arguments != null
+                    && changesNothing(session, method, arguments[0])) {
+                return null;
             }
-            try {
-                requireAllowed(method, arguments);
-                return switch (method.getName()) {
-                    case "isWrapperFor" -> false;
-                    // Drivers do not know of transactions that were begun by a statement.
-                    case "getAutoCommit" -> false;
-                    default -> kept(proxy, method, arguments);
-                };
-            } finally {
-                leave();
+            requireAllowed(method, arguments);
+            return switch (method.getName()) {
+                case "isWrapperFor" -> offers(proxy, type(arguments));
+                case "unwrap" -> unwrap(proxy, type(arguments));
+                // Drivers do not know of transactions that were begun by a statement.
+                case "getAutoCommit" -> false;
+                default -> kept(proxy, method, arguments);
+            };
+        }
+
+        private boolean offers(Object proxy, Class<?> type) throws SQLException {
+            return type.isInstance(proxy) || (target instanceof Connection && driver.offers(type));
+        }
+
+        private Object unwrap(Object proxy, Class<?> type) throws SQLException, ClassNotFoundException {
+            if (!offers(proxy, type)) {
+                throw new SQLFeatureNotSupportedException(
+                        "unwrap to " + type.getName() + " is not allowed here, because the result could end the"
+                                + " transaction or outlast it. Use the interfaces of JDBC, or PGConnection on PostgreSQL",
+                        CommitGuard.NOT_SUPPORTED);
             }
+            return type.isInstance(proxy) ? proxy : driver.as(type);
         }
 
         /** Calls the driver, unless the call would end the transaction. */
@@ -262,10 +299,6 @@ public final class BorrowedConnection {
                                 + " decision, or rolls it back when the work throws",
                         CommitGuard.INVALID_END);
             }
-            if (name.equals("unwrap")) {
-                throw refusal(
-                        method, "unwrap is not allowed here, because the result could be used after the transaction");
-            }
         }
 
         private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {
@@ -295,6 +328,21 @@ public final class BorrowedConnection {
                     .map(type -> proxy(type, new Lent(Objects.requireNonNull(answer), proxy, watch)))
                     .orElse(answer);
         }
+    }
+
+    /** Whether a call sets what is set already. Some drivers would refuse the call, or commit the transaction. */
+    private static boolean changesNothing(Connection session, Method method, @Nullable Object value)
+            throws SQLException {
+        return switch (method.getName()) {
+            case "setAutoCommit" -> Objects.equals(value, false);
+            case "setReadOnly" -> Objects.equals(value, session.isReadOnly());
+            case "setTransactionIsolation" -> Objects.equals(value, session.getTransactionIsolation());
+            default -> false;
+        };
+    }
+
+    private static Class<?> type(Object @Nullable [] arguments) {
+        return (Class<?>) Objects.requireNonNull(arguments)[0];
     }
 
     /** Returns the SQL text that a call gives to the database; null if it gives none. */

@@ -38,6 +38,7 @@ class H2LocalWorkTest extends LocalWorkContract {
                 "ANALYZE",
                 "COMMIT",
                 "SET AUTOCOMMIT TRUE",
+                "SET AUTOCOMMIT = 1",
                 "DROP TABLE scratch");
     }
 

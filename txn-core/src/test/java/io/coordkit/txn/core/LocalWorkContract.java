@@ -272,6 +272,32 @@ abstract class LocalWorkContract {
     }
 
     @Test
+    void callsThatChangeNothing_areAllowed_andCommitNothing() {
+        log.decide(commit(gid), connection -> {
+            ordering(gid).run(connection);
+            connection.setAutoCommit(false);
+            connection.setReadOnly(false);
+            connection.setTransactionIsolation(connection.getTransactionIsolation());
+            assertThat(connection.isWrapperFor(Connection.class)).isTrue();
+            assertThat(connection.unwrap(Connection.class)).isSameAs(connection);
+            try (PreparedStatement statement = connection.prepareStatement("SELECT 1")) {
+                assertThat(statement.unwrap(Statement.class)).isSameAs(statement);
+            }
+            assertThat(orders(gid)).isZero();
+        });
+        assertThat(orders(gid)).isEqualTo(1);
+    }
+
+    @Test
+    void theConnectionOfTheDriver_cannotBeUnwrapped() throws SQLException {
+        try (Connection session = database().getConnection()) {
+            Connection lent = BorrowedConnection.of(session, gid).connection();
+            assertThat(lent.isWrapperFor(session.getClass())).isFalse();
+            assertThatThrownBy(() -> lent.unwrap(session.getClass())).hasMessageContaining("is not allowed here");
+        }
+    }
+
+    @Test
     void whatTheDatabaseCommitsByItself_isRefused_beforeItRuns() throws SQLException {
         for (String statement : committing()) {
             assertThat(commits(statement))

@@ -39,6 +39,8 @@ class PostgreSqlLocalWorkTest extends LocalWorkContract {
                 "SELECT 1; COMMIT",
                 "SELECT E'\\''; COMMIT; --'",
                 "SELECT $a$ $ $$ ' $a$; COMMIT",
+                "-- why\rCOMMIT",
+                "SELECT $\u00fc$'$\u00fc$; COMMIT; --'",
                 "COMMIT AND CHAIN");
     }
 
@@ -54,6 +56,7 @@ class PostgreSqlLocalWorkTest extends LocalWorkContract {
                 "SELECT E'it\\'s; COMMIT'",
                 "/* a /* b */; COMMIT */ SELECT 1",
                 "SAVEPOINT a; ROLLBACK TO SAVEPOINT a; ROLLBACK WORK TO a",
+                "CREATE OR REPLACE FUNCTION one() RETURNS INT BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END",
                 "SET LOCAL work_mem = '8MB'",
                 "(SELECT 1)");
     }

@@ -54,6 +54,8 @@ abstract class SqlServerLocalWork extends LocalWorkContract {
                 "BEGIN",
                 "COMMIT",
                 "SET @a = 1, autocommit = 1",
+                "SET `autocommit` = 1",
+                "SET@@session.autocommit=0+1",
                 "DROP TABLE scratch");
     }
 
@@ -66,6 +68,7 @@ abstract class SqlServerLocalWork extends LocalWorkContract {
                 "# TRUNCATE\nSELECT 1",
                 "SET @truncate = 1",
                 "SET autocommit = 0",
+                "SET @autocommit = 1",
                 "SAVEPOINT a",
                 "DO 1",
                 "(SELECT 1)");
@@ -90,6 +93,17 @@ abstract class SqlServerLocalWork extends LocalWorkContract {
             long victim = id.getLong(1);
             Jdbi.create(dataSource).useHandle(handle -> handle.execute("KILL CONNECTION " + victim));
         }
+    }
+
+    @Test
+    void aPreparedStatementOfTheServer_canBeDropped() {
+        log.decide(commit(gid), connection -> {
+            ordering(gid).run(connection);
+            execute(connection, "PREPARE one FROM 'SELECT 1'");
+            execute(connection, "DROP PREPARE one");
+            assertThat(orders(gid)).isZero();
+        });
+        assertThat(orders(gid)).isEqualTo(1);
     }
 
     /** A client whose machine has died sends nothing more, and would keep its locks for hours. */

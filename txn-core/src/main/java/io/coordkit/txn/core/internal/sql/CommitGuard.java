@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class CommitGuard {
     /** The SQL state of an attempt to end a transaction where that is not allowed. */
     public static final String INVALID_END = "2D000";
+    /** The SQL state of a call that a borrowed connection does not offer. */
+    public static final String NOT_SUPPORTED = "0A000";
     /** The SQL state of a transaction that was rolled back and can be repeated. */
     private static final String ROLLED_BACK = "40001";
     /** PostgreSQL's state of a transaction in which a statement has failed. */
@@ -55,8 +57,9 @@ public final class CommitGuard {
         if (TransactionRules.isPlain(sql)) {
             return false;
         }
-        boolean isUnknown = false;
-        for (String statement : rules().statements(sql)) {
+        SqlText text = SqlText.read(sql, rules().syntax(session, sql.indexOf('\\') >= 0));
+        boolean isUnknown = text.hasCodeComment();
+        for (String statement : text.statements()) {
             Effect effect = rules().effect(statement);
             if (effect == Effect.ENDS) {
                 throw new SQLFeatureNotSupportedException(

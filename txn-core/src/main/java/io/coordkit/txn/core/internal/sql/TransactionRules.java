@@ -1,11 +1,13 @@
 package io.coordkit.txn.core.internal.sql;
 
+import static io.coordkit.txn.core.internal.sql.SqlSyntax.anyOf;
+import static io.coordkit.txn.core.internal.sql.SqlSyntax.between;
+
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +32,28 @@ enum TransactionRules {
             "(ALTER|BACKUP|CHECK|COMMIT|FLUSH|GRANT|INSTALL|LOCK|OPTIMIZE|RENAME|REPAIR|RESET|REVOKE|TRUNCATE|UNINSTALL|XA)\\b"
                     + "|ANALYZE (LOCAL |NO_WRITE_TO_BINLOG )?TABLE\\b"
                     + "|(BEGIN|BEGIN WORK|START TRANSACTION)\\b(?! NOT ATOMIC)"
-                    + "|CREATE (?!(OR REPLACE )?TEMPORARY TABLE\\b)|DROP (?!TEMPORARY\\b)"
+                    + "|CREATE (?!(OR REPLACE )?TEMPORARY TABLE\\b)|DROP (?!(TEMPORARY|PREPARE)\\b)"
                     + "|ROLLBACK\\b(?! (WORK )?TO\\b)"
-                    + "|SET (PASSWORD|DEFAULT ROLE)\\b|SET .*\\bAUTOCOMMIT ?+:?= ?+(?!0|OFF|FALSE)",
+                    + "|SET (PASSWORD|DEFAULT ROLE)\\b"
+                    + "|SET\\b.*(?<![^@]@)\\bAUTOCOMMIT'?+ ?+:?= ?+(?!(0|OFF|'OFF'|FALSE) ?(,|$))",
             "(CREATE|DESC|DESCRIBE|DO|DROP|LOAD DATA|PREPARE|ROLLBACK|SET(?! STATEMENT)|USE)\\b") {
         private static final int NO_SUCH_SAVEPOINT = 1305;
+
+        @Override
+        SqlSyntax syntax(Connection session, boolean hasBackslash) throws SQLException {
+            String mode = hasBackslash ? value(session, "SELECT @@SESSION.sql_mode") : "";
+            boolean escapes = !mode.contains("NO_BACKSLASH_ESCAPES");
+            return new SqlSyntax(
+                    anyOf(
+                            between('\'', escapes),
+                            between('"', escapes && !mode.contains("ANSI_QUOTES")),
+                            between('`', false)),
+                    anyOf("(?:#|--(?![^\\p{Cntrl} ]))[^\\n]*+"),
+                    false,
+                    anyOf("/\\*M?!\\d*+"),
+                    anyOf("[\\w$]++"),
+                    SqlSyntax.NEVER);
+        }
 
         /** Sets a savepoint, which disappears when the transaction ends. */
         @Override
@@ -59,10 +78,21 @@ enum TransactionRules {
     },
     H2(
             "(ANALYZE|COMMENT|COMMIT|DEALLOCATE|DROP|GRANT|PREPARE|REVOKE|RUNSCRIPT|SCRIPT|SHUTDOWN|TRUNCATE)\\b"
-                    + "|ALTER (?!SEQUENCE\\b)|CREATE (?!SEQUENCE\\b|.*\\bTRANSACTIONAL\\b)"
+                    + "|ALTER (?!SEQUENCE\\b)|CREATE (?!SEQUENCE\\b|.*[ )]TRANSACTIONAL\\b)"
                     + "|ROLLBACK\\b(?! TO\\b)"
-                    + "|SET (AUTOCOMMIT (TRUE|ON)|SESSION CHARACTERISTICS)\\b",
+                    + "|SET (AUTOCOMMIT\\b(?! ?(=|TO)? ?(0|OFF|FALSE)$)|SESSION CHARACTERISTICS\\b)",
             "(ROLLBACK|SET SCHEMA)\\b") {
+        @Override
+        SqlSyntax syntax(Connection session, boolean hasBackslash) {
+            return new SqlSyntax(
+                    anyOf(between('\'', false), between('"', false), between('`', false), "\\$\\$.*?(?:\\$\\$|\\z)"),
+                    anyOf("(?:--|//)[^\\r\\n]*+"),
+                    true,
+                    SqlSyntax.NEVER,
+                    anyOf("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+"),
+                    SqlSyntax.NEVER);
+        }
+
         /** Returns the transaction's id; null until the transaction has written something. */
         @Override
         @Nullable
@@ -84,6 +114,27 @@ enum TransactionRules {
         }
     },
     POSTGRESQL("(COMMIT|END|ABORT|PREPARE TRANSACTION)\\b|ROLLBACK\\b(?! ((WORK|TRANSACTION) )?TO\\b)", "") {
+        @Override
+        SqlSyntax syntax(Connection session, boolean hasBackslash) throws SQLException {
+            boolean escapes = hasBackslash
+                    && value(session, "SHOW standard_conforming_strings").equals("off");
+            // A string continues, with its kind of escapes, if the next line begins with a quote.
+            String gap = "(?:[ \\t\\f]|--[^\\r\\n]*+)*+[\\r\\n](?:\\s|--[^\\r\\n]*+)*+";
+            String escaping = between('\'', true) + "(?:" + gap + between('\'', true) + ")*+";
+            String letter = "[A-Za-z_\\P{ASCII}]";
+            return new SqlSyntax(
+                    anyOf(
+                            "[eE]" + escaping,
+                            between('\'', escapes),
+                            between('"', false),
+                            "(\\$(?:" + letter + "[\\w\\P{ASCII}]*+)?\\$).*?(?:\\1|\\z)"),
+                    anyOf("--[^\\r\\n]*+"),
+                    true,
+                    SqlSyntax.NEVER,
+                    anyOf(letter + "[\\w$\\P{ASCII}]*+"),
+                    anyOf("CREATE (OR REPLACE )?(FUNCTION|PROCEDURE)\\b.*\\bBEGIN ATOMIC\\b(?! END\\b).*"));
+        }
+
         @Override
         @Nullable
         String watch(Connection session) {
@@ -144,9 +195,14 @@ enum TransactionRules {
         return PLAIN.matcher(sql).lookingAt() && sql.indexOf(';') < 0;
     }
 
-    /** Splits an SQL text into its statements, in the form that {@link #effect} needs. */
-    List<String> statements(String sql) {
-        return SqlText.statements(sql, this);
+    abstract SqlSyntax syntax(Connection session, boolean hasBackslash) throws SQLException;
+
+    private static String value(Connection session, String sql) throws SQLException {
+        try (Statement statement = session.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            rows.next();
+            return rows.getString(1);
+        }
     }
 
     /** @param statement a statement in the form that {@link SqlText} returns */
