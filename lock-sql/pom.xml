@@ -15,8 +15,6 @@
 
   <properties>
     <module.name>io.coordkit.lock.sql</module.name>
-    <!-- This module is newer than the first release. -->
-    <compatibility.skip>true</compatibility.skip>
     <!-- The tests mostly wait, for TTLs. -->
     <forkCount>${test.forks}</forkCount>
   </properties>

@@ -84,22 +84,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes combine.children="append">
-              <!-- japicmp takes members of package-private interfaces for public. -->
-              <exclude>io.coordkit.txn.core.LogChange*</exclude>
-              <exclude>io.coordkit.txn.core.LogDisk*</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

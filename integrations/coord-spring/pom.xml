@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.coordkit.spring</module.name>
-    <!-- This module is newer than the first release. -->
-    <compatibility.skip>true</compatibility.skip>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
     <!-- The oldest supported version. The tests of the starters run this code with the newest ones too. -->

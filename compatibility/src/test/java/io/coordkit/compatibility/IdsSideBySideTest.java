@@ -27,11 +27,13 @@ class IdsSideBySideTest {
 
     @Test
     void noId_isIssuedTwice() throws Exception {
-        String database = Servers.shared().mariaDb().createDatabase("ids_side_by_side");
+        String database = Database.MARIADB.createUrl();
+        String postgreSql = Database.POSTGRESQL.createUrl();
         String redis = Servers.shared().redis().uri();
         String etcd = "etcd://" + Servers.shared().etcd().address();
         Map<String, Map<String, String>> tags = new TreeMap<>(Map.of(
                 "worker-sql", Map.of("worker-store", database),
+                "worker-postgresql", Map.of("worker-store", postgreSql),
                 "worker-redis", Map.of("worker-store", redis),
                 "worker-etcd", Map.of("worker-store", etcd),
                 "worker-zookeeper",
@@ -39,6 +41,7 @@ class IdsSideBySideTest {
                                 "worker-store",
                                 "zk://" + Servers.shared().zooKeeper().address()),
                 "range-sql", Map.of("store", database, "step", "10"),
+                "range-postgresql", Map.of("store", postgreSql, "step", "10"),
                 "range-etcd", Map.of("store", etcd, "step", "10"),
                 "range-redis", Map.of("store", redis, "step", "10", "floor", database)));
         Path settings = write(tags);

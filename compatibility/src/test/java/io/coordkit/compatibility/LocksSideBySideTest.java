@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
  */
 class LocksSideBySideTest {
     private static final int NODES = 3;
+    private static final Pattern REDISSON = Pattern.compile("[/\\\\](redis-)?redisson([/\\\\]|\\.jar)");
 
     abstract static class Mixed extends LockProcessesContract {
         @Override
@@ -29,23 +30,23 @@ class LocksSideBySideTest {
      * subclass kills another one of them.
      */
     abstract static class ThreeKinds extends LockProcessesContract {
-        private static final Pattern REDISSON = Pattern.compile("[/\\\\](redisson|redis-redisson)[/\\\\]");
-
         private final int killed;
+        private final String released;
 
-        /** @param killed 0 to kill the released process, 1 for the one with Lettuce, 2 for the one with Redisson */
-        ThreeKinds(int killed) {
+        /**
+         * @param killed 0 to kill the released process, 1 for the one with Lettuce, 2 for the one with Redisson
+         * @param released the class path of the released process
+         */
+        ThreeKinds(int killed, String released) {
             this.killed = killed;
+            this.released = released;
         }
 
         @Override
         protected String classPath(int process) {
             return switch ((killed + process) % 3) {
-                case 0 -> Released.classPath();
-                case 1 ->
-                    Arrays.stream(super.classPath(process).split(File.pathSeparator, -1))
-                            .filter(entry -> !REDISSON.matcher(entry).find())
-                            .collect(Collectors.joining(File.pathSeparator));
+                case 0 -> released;
+                case 1 -> withoutRedisson(super.classPath(process));
                 default -> super.classPath(process);
             };
         }
@@ -54,7 +55,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedisWithTwoLibraries extends ThreeKinds {
         OnRedisWithTwoLibraries() {
-            super(0);
+            super(0, withoutRedisson(Released.classPath()));
         }
 
         @Override
@@ -67,7 +68,7 @@ class LocksSideBySideTest {
     @Tag("topology")
     class OnRedisClusterWithTwoLibraries extends ThreeKinds {
         OnRedisClusterWithTwoLibraries() {
-            super(1);
+            super(1, Released.classPath());
         }
 
         @Override
@@ -79,7 +80,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedlockWithTwoLibraries extends ThreeKinds {
         OnRedlockWithTwoLibraries() {
-            super(2);
+            super(2, Released.classPath());
         }
 
         @Override
@@ -102,6 +103,34 @@ class LocksSideBySideTest {
         protected String uri() {
             return "zk://" + Servers.shared().zooKeeper().address();
         }
+    }
+
+    @Nested
+    class OnPostgreSql extends Mixed {
+        private final String uri = Database.POSTGRESQL.createUrl();
+
+        @Override
+        protected String uri() {
+            return uri;
+        }
+    }
+
+    @Nested
+    @Tag("variant")
+    class OnMariaDb extends Mixed {
+        private final String uri = Database.MARIADB.createUrl();
+
+        @Override
+        protected String uri() {
+            return uri;
+        }
+    }
+
+    /** A process with this class path uses Lettuce. */
+    private static String withoutRedisson(String classPath) {
+        return Arrays.stream(classPath.split(File.pathSeparator, -1))
+                .filter(entry -> !REDISSON.matcher(entry).find())
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private static String readyNodes() {

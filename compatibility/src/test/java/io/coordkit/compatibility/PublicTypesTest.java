@@ -2,16 +2,18 @@ package io.coordkit.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,34 +22,50 @@ import org.junit.jupiter.params.provider.MethodSource;
  * programs compile only with the same components, constants and permitted types.
  */
 class PublicTypesTest {
-    static List<Path> jars() throws IOException {
-        try (Stream<Path> files = Files.list(Released.HOME.resolve("lib"))) {
-            return files.filter(file -> !file.endsWith("samples.jar")).sorted().toList();
-        }
+    /** The records and enums of {@code coord-spring}. Its other classes cannot be loaded without Spring. */
+    private static final Pattern WITHOUT_SPRING = Pattern.compile(".*\\.(CoordkitProperties|Locked)(\\$.*)?");
+
+    private static final URLClassLoader BEFORE = new URLClassLoader(
+            Stream.of(Released.classPath().split(File.pathSeparator, -1))
+                    .map(entry -> url(Path.of(entry)))
+                    .toArray(URL[]::new),
+            ClassLoader.getPlatformClassLoader());
+
+    @AfterAll
+    static void close() throws IOException {
+        BEFORE.close();
+    }
+
+    /** The starters are not among them. They have no records, enums or sealed types. */
+    static List<Path> jars() {
+        return Released.jars().stream()
+                .filter(file -> !file.endsWith("samples.jar"))
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("jars")
     void publicTypes_haveTheSameParts(Path jar) throws Exception {
-        URL[] released = Stream.of(Released.classPath().split(java.io.File.pathSeparator, -1))
-                .map(entry -> url(Path.of(entry)))
-                .toArray(URL[]::new);
-        try (JarFile file = new JarFile(jar.toFile());
-                URLClassLoader before = new URLClassLoader(released, ClassLoader.getPlatformClassLoader())) {
-            List<String> names = file.stream()
+        for (String name : classesIn(jar)) {
+            Class<?> then = Class.forName(name, false, BEFORE);
+            assertThat(then.getProtectionDomain().getCodeSource().getLocation()).isEqualTo(url(jar));
+            if (isPublic(then)) {
+                Class<?> now = Class.forName(name, false, getClass().getClassLoader());
+                assertThat(parts(now)).as(name).isEqualTo(parts(then));
+            }
+        }
+    }
+
+    private static List<String> classesIn(Path jar) throws IOException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            return file.stream()
                     .map(entry -> entry.getName().replace('/', '.'))
                     .filter(name -> name.endsWith(".class") && !name.contains(".internal."))
                     .filter(name -> !name.endsWith("-info.class"))
                     .map(name -> name.substring(0, name.length() - ".class".length()))
+                    .filter(name -> !name.startsWith("io.coordkit.spring.")
+                            || WITHOUT_SPRING.matcher(name).matches())
                     .toList();
-            assertThat(names).isNotEmpty();
-            for (String name : names) {
-                Class<?> then = Class.forName(name, false, before);
-                if (isPublic(then)) {
-                    Class<?> now = Class.forName(name, false, getClass().getClassLoader());
-                    assertThat(parts(now)).as(name).isEqualTo(parts(then));
-                }
-            }
         }
     }
 

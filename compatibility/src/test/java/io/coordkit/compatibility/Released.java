@@ -3,44 +3,72 @@ package io.coordkit.compatibility;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Locates the released jars and builds class paths with them. */
+/** Locates the jars of the last release and the data of all releases, and builds class paths. */
 final class Released {
-    /** The directory with the jars and the stored data of the release. */
-    static final Path HOME = Path.of("released").toAbsolutePath();
+    /** The commit of the first release. */
+    static final String FIRST = "4436835";
 
-    private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\][^/\\\\]+");
+    /** The commit of the second release. */
+    static final String SECOND = "fa806adb";
+
+    /** The commit of the release whose jars the repository contains. */
+    static final String LAST = SECOND;
+
+    static final List<String> ALL = List.of(FIRST, SECOND);
+
+    private static final Path HOME = Path.of("released").toAbsolutePath();
+    private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\].+");
     private static final Pattern INSTALLED =
             Pattern.compile(".*[/\\\\]io[/\\\\]coordkit[/\\\\]([a-z0-9-]+)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar");
 
     private Released() {}
 
+    /** A file or directory that a release has stored. */
+    static Path data(String release, String name) {
+        return HOME.resolve("data").resolve(release).resolve(name);
+    }
+
+    /** The released jars of the modules on the class path of this process. */
+    static List<Path> jars() {
+        return entries().map(Released::jar).filter(Files::exists).toList();
+    }
+
     /** The class path of this process, with the released jar instead of each module. */
     static String classPath() {
-        return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(Released::released)
-                .collect(Collectors.joining(File.pathSeparator));
+        return classPath(module -> true);
     }
 
     /** The class path of this process, with the released jar instead of the sample only. */
     static String classPathOfSample() {
-        return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(entry -> module(entry).equals("samples") ? released(entry) : entry)
+        return classPath("samples"::equals);
+    }
+
+    private static String classPath(Predicate<String> replaced) {
+        return entries()
+                .map(entry -> replaced.test(module(entry)) && Files.exists(jar(entry))
+                        ? jar(entry).toString()
+                        : entry)
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private static String released(String entry) {
-        Path jar = HOME.resolve("lib").resolve(module(entry) + ".jar");
-        return Files.exists(jar) ? jar.toString() : entry;
+    private static Stream<String> entries() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
+    }
+
+    private static Path jar(String entry) {
+        return HOME.resolve("lib").resolve(module(entry) + ".jar");
     }
 
     /** The module of a class path entry; empty for a library. */
     private static String module(String entry) {
-        for (Pattern pattern : new Pattern[] {MODULE, INSTALLED}) {
+        for (Pattern pattern : new Pattern[] {INSTALLED, MODULE}) {
             Matcher matcher = pattern.matcher(entry);
             if (matcher.matches()) {
                 return matcher.group(1);

@@ -12,100 +12,100 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The released sample, which is the largest program compiled against the released modules. */
+/**
+ * The current modules complete the orders in the data folders of killed samples. They run the current sample, or the
+ * released one, which is the largest program compiled against the released modules.
+ */
 class SampleTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
-    private static final int ORDERS = 80;
-
-    /** So many that a checkout is killed before it has placed all, even if this test stands still for a while. */
-    private static final int TOO_MANY = 2_000;
-
-    /**
-     * The released sample is killed after it has cancelled so many orders. A checkout places 16 orders at the same time,
-     * so it has stored the end of at least four of these.
-     */
-    private static final int CANCELLED = 20;
-
+    private static final Path INPUT = Path.of("../samples/data").toAbsolutePath();
     private static final String BALANCED = "Ledger balanced: ";
+    private static final String CURRENT = System.getProperty("java.class.path");
 
     @TempDir
     private Path directory;
 
-    /** The kinds of transactions, and the version of the sample that continues on the current modules. */
+    /** The release that has stored the folder, the kind of transactions, and the sample that continues. */
     private static List<Arguments> upgrades() {
         return TestSize.everyNth(
-                4,
+                6,
                 0,
                 List.of(
-                        Arguments.of("tcc", "current"),
-                        Arguments.of("tcc", "released"),
-                        Arguments.of("2pc", "current"),
-                        Arguments.of("2pc", "released")));
+                        Arguments.of(Released.SECOND, "2pc", "released"),
+                        Arguments.of(Released.SECOND, "2pc", "current"),
+                        Arguments.of(Released.SECOND, "tcc", "released"),
+                        Arguments.of(Released.SECOND, "tcc", "current"),
+                        Arguments.of(Released.FIRST, "2pc", "current"),
+                        Arguments.of(Released.FIRST, "tcc", "current")));
+    }
+
+    /** The sample had not reached the last orders of its file. */
+    @ParameterizedTest
+    @MethodSource("upgrades")
+    void storedOrders_areCompleted_andNewOnesPlaced(String release, String transactions, String sample)
+            throws Exception {
+        unpack(Released.data(release, "sample-" + transactions + ".zip"));
+        Stream<String> orders = Files.readAllLines(INPUT.resolve("orders.csv")).stream()
+                .skip(1)
+                .filter(line -> TestSize.isFull() || line.compareTo("O-02361") >= 0);
+
+        String classPath = sample.equals("current") ? CURRENT : Released.classPathOfSample();
+        assertThat(checkout(classPath, transactions, orders, INPUT.resolve("products.csv")))
+                .contains(BALANCED);
     }
 
     /**
-     * Half of the orders are for salt, which is soon out of stock. The released sample did not store this reason, so the
-     * current one answers such an order with another kind of reason.
+     * Half of the orders are for salt, which was soon out of stock. The first release did not store this reason, so the
+     * current sample answers such an order with another kind of reason.
      */
-    @ParameterizedTest
-    @MethodSource("upgrades")
-    void currentModules_completeTheOrdersOfAKilledReleasedSample(String transactions, String sample) throws Exception {
-        Path output = directory.resolve("released.txt");
-        try (ChildJvm released =
-                ChildJvm.startOn(Released.classPath(), CheckoutMain.class, output, arguments(transactions, TOO_MANY))) {
-            Path log = directory.resolve("data/order.log");
-            while (cancelledIn(log) < CANCELLED) {
-                assertThat(released.waitFor(Duration.ofMillis(20)))
-                        .as("%s", output)
-                        .isEmpty();
-            }
-            released.kill9WithChildren();
-        }
-
-        boolean isCurrent = sample.equals("current");
-        String classPath = isCurrent ? System.getProperty("java.class.path") : Released.classPathOfSample();
-        assertThat(checkout(classPath, transactions))
-                .contains(BALANCED)
-                .containsPattern(isCurrent ? "[0-9]+ cancelled \\(.*other: [1-9]" : "[0-9]+ cancelled");
-    }
-
-    private static long cancelledIn(Path log) throws IOException {
-        return Files.exists(log)
-                ? Files.readAllLines(log).stream()
-                        .filter(line -> line.contains(" decided ABORT "))
-                        .count()
-                : 0;
-    }
-
-    private String checkout(String classPath, String transactions) throws Exception {
-        Path output = directory.resolve("output.txt");
-        try (ChildJvm checkout =
-                ChildJvm.startOn(classPath, CheckoutMain.class, output, arguments(transactions, ORDERS))) {
-            assertThat(checkout.waitFor(LONG_ENOUGH)).as("%s", output).hasValue(0);
-        }
-        return Files.readString(output);
-    }
-
-    private String[] arguments(String transactions, int count) throws Exception {
-        List<String> lines = Stream.concat(
-                        Stream.of("order_no,customer,sku,quantity"),
-                        IntStream.range(0, count)
-                                .mapToObj(i ->
-                                        "R-" + i + ",C-" + i % 7 + (i % 2 == 0 ? ",tea," : ",salt,") + (1 + i % 3)))
-                .toList();
-        Path orders = Files.write(directory.resolve("orders.csv"), lines);
+    @Test
+    void cancelledOrdersOfTheFirstRelease_stayCancelled() throws Exception {
+        unpack(Released.data(Released.FIRST, "sample-cancelled.zip"));
+        Stream<String> orders = IntStream.range(0, 100)
+                .mapToObj(i -> "R-" + i + ",C-" + i % 7 + (i % 2 == 0 ? ",tea," : ",salt,") + (1 + i % 3));
         Path products = Files.write(
                 directory.resolve("products.csv"), List.of("sku,price_cents,stock", "tea,250,10000", "salt,90,5"));
-        return new String[] {
+
+        assertThat(checkout(CURRENT, "tcc", orders, products))
+                .contains(BALANCED)
+                .containsPattern("[0-9]+ cancelled \\(.*other: [1-9]");
+    }
+
+    private void unpack(Path archive) throws IOException {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        try (ZipInputStream files = new ZipInputStream(Files.newInputStream(archive))) {
+            for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
+                Files.copy(files, data.resolve(file.getName()));
+            }
+        }
+    }
+
+    private String checkout(String classPath, String transactions, Stream<String> orders, Path products)
+            throws IOException {
+        Path file = Files.write(
+                directory.resolve("orders.csv"),
+                Stream.concat(Stream.of("order_no,customer,sku,quantity"), orders)
+                        .toList());
+        String[] arguments = {
             "--data", directory.resolve("data").toString(),
-            "--orders", orders.toString(),
+            "--orders", file.toString(),
             "--products", products.toString(),
             "--tx", transactions
         };
+        Path output = directory.resolve("output.txt");
+        try (ChildJvm checkout = ChildJvm.startOn(classPath, CheckoutMain.class, output, arguments)) {
+            assertThat(checkout.waitFor(LONG_ENOUGH))
+                    .as("%s", Files.readString(output))
+                    .hasValue(0);
+        }
+        return Files.readString(output);
     }
 }

@@ -7,7 +7,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import java.time.Duration;
 
-/** Data for Redis and etcd: a held lock, an entered fence, issued ids and a leased worker number. */
+/** Data for a store of locks: a held lock, an entered fence, issued ids and a leased worker number. */
 final class Shelf {
     static final String LOCK = "sku:4711";
     static final String GUARDED = "stock:4711";

@@ -1,6 +1,6 @@
 package io.coordkit.compatibility;
 
-import io.coordkit.sql.DatabaseKind;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -10,22 +10,52 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** Saves a database as SQL statements, one per line, and loads it. */
 final class SqlDump {
     private SqlDump() {}
 
-    static void write(DataSource database, Path file) throws Exception {
+    static void write(Database kind, DataSource database, Path file) throws Exception {
         try (Connection connection = database.getConnection()) {
-            List<String> lines = DatabaseKind.of(connection) == DatabaseKind.H2
-                    ? column(connection, "SCRIPT NOPASSWORDS NOSETTINGS", 1).stream()
+            List<String> lines = switch (kind) {
+                case H2 ->
+                    column(connection, "SCRIPT NOPASSWORDS NOSETTINGS", 1).stream()
                             .filter(line -> !line.startsWith("CREATE USER") && !line.startsWith("--"))
-                            .toList()
-                    : ofMySql(connection);
+                            .toList();
+                case MARIADB -> ofMySql(connection);
+                case POSTGRESQL -> ofPostgreSql(database.unwrap(PGSimpleDataSource.class));
+            };
             Files.write(
                     file, lines.stream().map(line -> line.replace('\n', ' ')).toList());
         }
+    }
+
+    /** Leaves out the settings of {@code pg_dump} and its commands for {@code psql}, which depend on its version. */
+    private static List<String> ofPostgreSql(PGSimpleDataSource database) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder("pg_dump", "--inserts", "--no-owner", "--no-privileges")
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment()
+                .putAll(Map.of(
+                        "PGHOST", database.getServerNames()[0],
+                        "PGPORT", Integer.toString(database.getPortNumbers()[0]),
+                        "PGDATABASE", database.getDatabaseName(),
+                        "PGUSER", database.getUser(),
+                        "PGPASSWORD", Objects.toString(database.getPassword(), "")));
+        Process dump = builder.start();
+        String script = new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (dump.waitFor() != 0) {
+            throw new IllegalStateException("pg_dump has failed; see its message above");
+        }
+        return Stream.of(script.replaceAll("(?m)^(--|\\\\|SET |SELECT pg_catalog.set_config).*", "")
+                        .split(";\n", -1))
+                .map(String::strip)
+                .filter(statement -> !statement.isEmpty())
+                .toList();
     }
 
     private static List<String> ofMySql(Connection connection) throws SQLException {
@@ -64,9 +94,15 @@ final class SqlDump {
         }
     }
 
-    static void load(DataSource database, Path file) throws Exception {
-        for (String statement : Files.readAllLines(file)) {
-            Shop.execute(database, statement);
+    /** Creates a database with the content of a file. */
+    static DataSource load(Database kind, Path file) throws Exception {
+        DataSource database = kind.create();
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            for (String sql : Files.readAllLines(file)) {
+                statement.execute(sql);
+            }
         }
+        return database;
     }
 }

@@ -4,14 +4,18 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.etcd.EtcdIds;
 import io.coordkit.id.redis.RedisIds;
 import io.coordkit.id.sql.SqlRangeAllocator;
+import io.coordkit.id.sql.SqlWorkerLeases;
 import io.coordkit.lock.etcd.EtcdFence;
 import io.coordkit.lock.etcd.EtcdLocks;
 import io.coordkit.lock.redis.RedisFence;
 import io.coordkit.lock.redis.RedisLocks;
+import io.coordkit.lock.sql.SqlLocks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.sql.SqlFence;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
+import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.etcd.jetcd.ByteSequence;
@@ -19,6 +23,7 @@ import io.etcd.jetcd.Client;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.redisson.Redisson;
@@ -26,11 +31,11 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /**
- * Writes {@code released/data} with the released jars, on servers that this program starts. Run it once per release,
+ * Writes the data of the last release with its jars, on servers that this program starts. Run it once per release,
  * with the command in {@code released/README.md}.
  */
 final class StoredData {
-    static final Path HOME = Released.HOME.resolve("data");
+    private static final Path HOME = Released.data(Released.LAST, "");
 
     private StoredData() {}
 
@@ -45,27 +50,56 @@ final class StoredData {
         }
         Files.createDirectories(HOME);
         transactions();
+        sqlLocks();
         redis();
         etcd();
+        Servers.shared().close();
         Runtime.getRuntime().halt(0);
     }
 
     private static void transactions() throws Exception {
-        DataSource h2 = Databases.h2();
-        Shop.leaveUnfinished(SqlTxnLog.using(h2), h2);
-        SqlDump.write(h2, HOME.resolve("h2.sql"));
+        for (Database kind : Database.values()) {
+            DataSource database = kind.create();
+            Shop.leaveUnfinished(SqlTxnLog.using(database), database);
+            SqlDump.write(kind, database, HOME.resolve(kind.prefix() + ".sql"));
+        }
 
-        DataSource mariaDb = Databases.mariaDb();
-        Shop.leaveUnfinished(SqlTxnLog.using(mariaDb), mariaDb);
-        SqlDump.write(mariaDb, HOME.resolve("mariadb.sql"));
-
-        DataSource besideFiles = Databases.h2();
+        DataSource besideFiles = Database.H2.create();
         Shop.leaveUnfinished(FileTxnLog.open(HOME.resolve("log")), besideFiles);
-        SqlDump.write(besideFiles, HOME.resolve("beside-log.sql"));
+        SqlDump.write(Database.H2, besideFiles, HOME.resolve("beside-log.sql"));
+    }
+
+    private static void sqlLocks() throws Exception {
+        for (Database kind : Database.values()) {
+            DataSource database = kind.create();
+            Shop.execute(
+                    database,
+                    "CREATE TABLE shelf (name VARCHAR(20) PRIMARY KEY, fence_era INT NOT NULL, fence_token BIGINT NOT NULL)");
+            Shop.execute(database, "INSERT INTO shelf VALUES ('" + Shelf.GUARDED + "', 0, 0)");
+            String taken = Shelf.take(
+                    SqlLocks.using(database, Shelf.OPTIONS, CoordObserver.NONE),
+                    fenceIn(database),
+                    SqlRangeAllocator.using(database),
+                    SqlWorkerLeases.using(database));
+            SqlDump.write(kind, database, HOME.resolve(kind.prefix() + "-locks.sql"));
+            Files.writeString(HOME.resolve(kind.prefix() + "-taken.txt"), taken + "\n");
+        }
+    }
+
+    static Shelf.Fence fenceIn(DataSource database) {
+        SqlFence fence = new SqlFence("shelf", "name", Shelf.ERA);
+        return hold -> {
+            try (Connection connection = database.getConnection()) {
+                connection.setAutoCommit(false);
+                boolean entered = fence.enter(connection, Shelf.GUARDED, hold);
+                connection.commit();
+                return entered;
+            }
+        };
     }
 
     private static void redis() throws Exception {
-        DataSource floor = Databases.h2();
+        DataSource floor = Database.H2.create();
         try (RedisServer server = RedisServer.start()) {
             RedissonClient redisson = redisson(server);
             RedisFence fence = RedisFence.using(redisson, Shelf.ERA);
@@ -76,7 +110,7 @@ final class StoredData {
                     ranges,
                     RedisIds.workers(redisson));
             RedisKeys.write(server, HOME.resolve("redis.json"));
-            SqlDump.write(floor, HOME.resolve("redis-floor.sql"));
+            SqlDump.write(Database.H2, floor, HOME.resolve("redis-floor.sql"));
             Files.writeString(HOME.resolve("redis-taken.txt"), taken + "\n");
         }
     }

@@ -1,6 +1,7 @@
 package io.coordkit.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeAllocator;
@@ -8,6 +9,7 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.etcd.EtcdIds;
 import io.coordkit.id.redis.RedisIds;
 import io.coordkit.id.sql.SqlRangeAllocator;
+import io.coordkit.id.sql.SqlWorkerLeases;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.etcd.EtcdFence;
@@ -15,33 +17,43 @@ import io.coordkit.lock.etcd.EtcdLocks;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.lock.redis.RedisFence;
 import io.coordkit.lock.redis.RedisLocks;
+import io.coordkit.lock.sql.SqlLocks;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
 import io.etcd.jetcd.Client;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.redisson.api.RedissonClient;
 
-/** The current version reads the keys that the released version left on Redis and etcd. */
+/** The current version reads the locks, fences and ids that each release left on Redis, in etcd and in databases. */
+@Execution(ExecutionMode.CONCURRENT)
 class StoredKeysTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(1);
 
-    @Test
-    void keysOnRedis_areUnderstood() throws Exception {
-        DataSource floor = Databases.h2();
-        SqlDump.load(floor, StoredData.HOME.resolve("redis-floor.sql"));
+    @ParameterizedTest
+    @FieldSource("io.coordkit.compatibility.Released#ALL")
+    void keysOnRedis_areUnderstood(String release) throws Exception {
+        DataSource floor = SqlDump.load(Database.H2, Released.data(release, "redis-floor.sql"));
         try (RedisServer server = RedisServer.start()) {
-            RedisKeys.load(server, StoredData.HOME.resolve("redis.json"), LONG_ENOUGH);
+            RedisKeys.load(server, Released.data(release, "redis.json"), LONG_ENOUGH);
             RedissonClient redisson = StoredData.redisson(server);
             RedisFence fence = RedisFence.using(redisson, Shelf.ERA);
             try (LockClient locks = RedisLocks.using(redisson);
                     RangeAllocator ranges = RedisIds.ranges(redisson, SqlRangeAllocator.using(floor));
                     WorkerLeaseSource workers = RedisIds.workers(redisson)) {
                 assertContinues(
-                        "redis-taken.txt",
+                        Released.data(release, "redis-taken.txt"),
                         () -> RedisKeys.expire(server),
                         locks,
                         hold -> fence.enter(Shelf.GUARDED, hold),
@@ -53,17 +65,18 @@ class StoredKeysTest {
         }
     }
 
-    @Test
-    void keysOnEtcd_areUnderstood() throws Exception {
+    @ParameterizedTest
+    @FieldSource("io.coordkit.compatibility.Released#ALL")
+    void keysOnEtcd_areUnderstood(String release) throws Exception {
         try (EtcdServer server = EtcdServer.start();
                 Client client = StoredData.client(server)) {
-            long lease = EtcdKeys.load(client, StoredData.HOME.resolve("etcd.txt"), LONG_ENOUGH);
+            long lease = EtcdKeys.load(client, Released.data(release, "etcd.txt"), LONG_ENOUGH);
             EtcdFence fence = EtcdFence.using(client, Shelf.ERA);
             try (LockClient locks = EtcdLocks.using(client);
                     RangeAllocator ranges = EtcdIds.ranges(client, 1000);
                     WorkerLeaseSource workers = EtcdIds.workers(client)) {
                 assertContinues(
-                        "etcd-taken.txt",
+                        Released.data(release, "etcd-taken.txt"),
                         () -> client.getLeaseClient().revoke(lease).join(),
                         locks,
                         hold -> fence.enter(StoredData.guarded(), hold).get(),
@@ -73,22 +86,45 @@ class StoredKeysTest {
         }
     }
 
+    /** The first release had no locks in databases. */
+    @ParameterizedTest
+    @EnumSource
+    void rowsInDatabases_areUnderstood(Database kind) throws Exception {
+        DataSource database = SqlDump.load(kind, Released.data(Released.SECOND, kind.prefix() + "-locks.sql"));
+        expireAt(database, Instant.now().plus(Duration.ofMinutes(10)));
+        try (LockClient locks = SqlLocks.using(database);
+                RangeAllocator ranges = SqlRangeAllocator.using(database);
+                WorkerLeaseSource workers = SqlWorkerLeases.using(database)) {
+            assertContinues(
+                    Released.data(Released.SECOND, kind.prefix() + "-taken.txt"),
+                    () -> expireAt(database, Instant.now().minusSeconds(60)),
+                    locks,
+                    StoredData.fenceIn(database),
+                    ranges,
+                    workers);
+        }
+    }
+
+    private static void expireAt(DataSource database, Instant end) throws SQLException {
+        Shop.execute(database, "UPDATE coordkit_lock SET expires_at = " + end.toEpochMilli());
+    }
+
     private static void assertContinues(
-            String file,
-            Runnable expire,
+            Path file,
+            Executable expire,
             LockClient locks,
             Shelf.Fence fence,
             RangeAllocator ranges,
             WorkerLeaseSource workers)
             throws Exception {
-        String[] taken = Files.readString(StoredData.HOME.resolve(file)).strip().split(" ", -1);
+        String[] taken = Files.readString(file).strip().split(" ", -1);
         long token = Long.parseLong(taken[0]);
         long lastId = Long.parseLong(taken[1]);
 
         assertThat(locks.mutex(Shelf.LOCK).tryAcquire())
                 .as("held until its TTL ends")
                 .isEmpty();
-        expire.run();
+        assertDoesNotThrow(expire);
         try (LockClient early = MemoryLocks.create().connect();
                 Hold older = early.mutex(Shelf.LOCK).acquire(LONG_ENOUGH);
                 Hold hold = locks.mutex(Shelf.LOCK).acquire(LONG_ENOUGH)) {

@@ -1,5 +1,7 @@
 package io.coordkit.compatibility;
 
+import static io.coordkit.compatibility.Released.FIRST;
+import static io.coordkit.compatibility.Released.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.RangeAllocator;
@@ -13,36 +15,33 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** The current version completes the transactions that killed processes of the released version left behind. */
+/** The current version completes the transactions that killed processes of each release left behind. */
+@Execution(ExecutionMode.CONCURRENT)
 class StoredTransactionsTest {
-    @Test
-    void transactionsOnH2_areCompleted() throws Exception {
-        DataSource database = Databases.h2();
-        SqlDump.load(database, StoredData.HOME.resolve("h2.sql"));
+    @ParameterizedTest
+    @CsvSource({FIRST + ", H2", FIRST + ", MARIADB", SECOND + ", H2", SECOND + ", MARIADB", SECOND + ", POSTGRESQL"})
+    void transactionsInTables_areCompleted(String release, Database kind) throws Exception {
+        DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + ".sql"));
         assertCompletes(SqlTxnLog.using(database), database);
         assertIdsContinue(database);
     }
 
-    @Test
-    void transactionsOnMariaDb_areCompleted() throws Exception {
-        DataSource database = Databases.mariaDb();
-        SqlDump.load(database, StoredData.HOME.resolve("mariadb.sql"));
-        assertCompletes(SqlTxnLog.using(database), database);
-        assertIdsContinue(database);
-    }
-
-    @Test
-    void transactionsInFiles_areCompleted(@TempDir Path directory) throws Exception {
-        try (var segments = Files.list(StoredData.HOME.resolve("log"))) {
+    @ParameterizedTest
+    @FieldSource("io.coordkit.compatibility.Released#ALL")
+    void transactionsInFiles_areCompleted(String release, @TempDir Path directory) throws Exception {
+        try (var segments = Files.list(Released.data(release, "log"))) {
             for (Path segment : segments.toList()) {
                 Files.copy(segment, directory.resolve(segment.getFileName()));
             }
         }
-        DataSource stock = Databases.h2();
-        SqlDump.load(stock, StoredData.HOME.resolve("beside-log.sql"));
+        DataSource stock = SqlDump.load(Database.H2, Released.data(release, "beside-log.sql"));
         try (TxnLog log = FileTxnLog.open(directory)) {
             assertCompletes(log, stock);
         }

@@ -16,7 +16,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.ZipFile;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -26,8 +25,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Databases of the first release, whose table of orders has no column for the kind of a cancellation. */
 class CancelKindColumnTest {
-    private static final Path RELEASED = Path.of("../compatibility/released/lib/samples.jar");
-
     @TempDir
     private Path directory = Path.of("unset");
 
@@ -47,9 +44,8 @@ class CancelKindColumnTest {
             }
             case POSTGRESQL -> throw new IllegalArgumentException("The first release did not support " + kind);
         };
-        try (ZipFile jar = new ZipFile(RELEASED.toFile());
-                InputStream script =
-                        jar.getInputStream(jar.getEntry("io/coordkit/samples/order/orders-" + kind + ".sql"))) {
+        try (InputStream script = getClass().getResourceAsStream("first-release/orders-" + kind + ".sql")) {
+            assertThat(script).isNotNull();
             for (String sql : new String(script.readAllBytes(), StandardCharsets.UTF_8).split(";\\s*", -1)) {
                 if (!sql.isBlank()) {
                     execute(database, sql);

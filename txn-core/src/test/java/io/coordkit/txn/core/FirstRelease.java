@@ -1,72 +1,67 @@
 package io.coordkit.txn.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.TxnState;
+import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.spi.TxnRecord;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.BiFunction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /**
- * The transaction logs of the first release, in a class loader of their own. Its jars are in the directory of the
- * system property {@code coordkit.released}, by default {@code compatibility/released/lib}.
+ * Transaction logs that the first release has stored. Each has two unfinished transactions, {@code committed} and
+ * {@code aborted}. The tables have no columns for facts, and the files have format 1.
  */
-final class FirstRelease implements AutoCloseable {
-    private final URLClassLoader classes;
-    private final BiFunction<Object, String, List<String>> user;
+final class FirstRelease {
+    private static final Path DATA = Path.of("../compatibility/released/data/4436835");
 
-    FirstRelease() {
-        Path jars = Path.of(System.getProperty("coordkit.released", "../compatibility/released/lib"));
-        List<URL> path = new ArrayList<>();
-        for (String jar : List.of("txn-core.jar", "coord-api.jar")) {
-            if (!Files.exists(jars.resolve(jar))) {
-                throw new IllegalStateException("No " + jar + " of the first release in " + jars.toAbsolutePath());
+    private FirstRelease() {}
+
+    /** Fills an empty H2 or MariaDB database. The leases of the stored coordinators are over. */
+    static void loadTables(DataSource database) throws IOException, SQLException {
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            boolean isH2 = connection.getMetaData().getDatabaseProductName().equals("H2");
+            for (String sql : Files.readAllLines(DATA.resolve(isH2 ? "h2.sql" : "mariadb.sql"))) {
+                statement.execute(sql);
             }
-            path.add(url(jars.resolve(jar)));
-        }
-        // The released jars come first, so that they hide the classes of today.
-        Stream.of(System.getProperty("java.class.path").split(java.io.File.pathSeparator, -1))
-                .map(entry -> url(Path.of(entry)))
-                .forEach(path::add);
-        classes = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        user = user();
-    }
-
-    private static URL url(Path path) {
-        try {
-            return path.toUri().toURL();
-        } catch (MalformedURLException e) {
-            throw new UncheckedIOException(e);
+            statement.execute("UPDATE coordkit_txn_coordinator SET until_ms = 1");
         }
     }
 
-    @SuppressWarnings("unchecked")
-    private BiFunction<Object, String, List<String>> user() {
-        try {
-            Class<?> type = classes.loadClass(LogUser.class.getName());
-            return (BiFunction<Object, String, List<String>>)
-                    type.getConstructor().newInstance();
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
+    static void copyFiles(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        try (Stream<Path> files = Files.list(DATA.resolve("log"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, directory.resolve(file.getFileName()));
+            }
         }
     }
 
-    /** The answer of a {@link LogUser} in that class loader. */
-    List<String> ask(Object store, String command) {
-        return user.apply(store, command);
+    /** Stores a commit like the stored one. The statement names the same columns as that of the first release. */
+    static void commit(DataSource database, String gid) throws SQLException {
+        String columns =
+                "format, state, epoch, coordinator, reason, decided_ms, deadline_ms, attention, note, branches";
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("INSERT INTO coordkit_txn_log (gid, " + columns + ") SELECT '" + gid + "', " + columns
+                    + " FROM coordkit_txn_log WHERE gid = 'committed'");
+        }
     }
 
-    @Override
-    public void close() {
-        try {
-            classes.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    static void assertHasTheCommit(TxnLog log, String gid) {
+        TxnRecord found = log.find(gid).orElseThrow();
+        assertThat(found.state()).isEqualTo(TxnState.COMMITTING);
+        assertThat(found.branches())
+                .containsExactly(new TxnBranch("1", "stock", Payload.of("a piece".getBytes(StandardCharsets.UTF_8))));
     }
 }

@@ -1,12 +1,15 @@
 package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.txn.core.internal.files.LogFrame;
 import io.coordkit.txn.core.internal.sql.FactColumns;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
@@ -25,8 +28,8 @@ class H2MixedReleasesTest extends MixedReleasesContract {
     }
 
     @Test
-    void tableOfTheFirstRelease_worksWithoutTheFacts_untilAnAdministratorAddsTheColumns() {
-        first().ask(database(), "commit old");
+    void tableOfTheFirstRelease_worksWithoutTheFacts_untilAnAdministratorAddsTheColumns() throws Exception {
+        FirstRelease.loadTables(database());
 
         TxnLog log = SqlTxnLog.using(database());
         decide(log, "gid-1");
@@ -34,7 +37,7 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         assertThat(log.facts("gid-unknown")).isEmpty();
         String coordinator = log.join("today", LONG).coordinator();
         assertThat(log.claim(coordinator, "tcc", any -> false, 10)).isEmpty();
-        assertThat(log.claim(coordinator, "tcc", any -> true, 10)).hasSize(1);
+        assertThat(log.claim(coordinator, "tcc", any -> true, 10)).hasSize(2);
 
         Jdbi.create(database()).useHandle(handle -> handle.execute(FactColumns.ALTER_H2));
         TxnLog later = SqlTxnLog.using(database());
@@ -42,19 +45,33 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         assertThat(later.facts("gid-2")).hasValue(FACTS);
         decide(log, "gid-3");
         assertThat(log.facts("gid-3")).as("opened before").hasValue(TxnFacts.NONE);
-        assertThat(new LogUser().apply(database(), "find old")).contains("whole: true");
+        FirstRelease.assertHasTheCommit(later, "committed");
+        FirstRelease.commit(database(), "after-the-migration");
+        FirstRelease.assertHasTheCommit(later, "after-the-migration");
     }
 
     @Test
-    void filesOfToday_areRefusedByTheFirstRelease_andItsFilesAreRead() {
+    void filesOfTheFirstRelease_areRead_andContinuedInFormat2() throws Exception {
         Path files = directory.resolve("files");
-        first().ask(files, "commit first-1");
+        FirstRelease.copyFiles(files);
         LogUser today = new LogUser();
-        assertThat(today.apply(files, "find first-1")).contains("whole: true");
         today.apply(files, "commit today-1");
-        assertThat(today.apply(files, "claim today")).containsExactly("first-1 2", "today-1 2");
-        assertThatThrownBy(() -> first().ask(files, "find first-1"))
-                .hasMessageContaining("has format 2, this version knows format 1: open it with a version that does");
-        assertThat(today.apply(files, "find first-1")).contains("whole: true");
+        assertThat(today.apply(files, "claim today")).containsExactly("aborted 2", "committed 2", "today-1 2");
+        try (TxnLog log = FileTxnLog.open(files)) {
+            FirstRelease.assertHasTheCommit(log, "committed");
+        }
+        try (Stream<Path> segments =
+                Files.list(files).filter(file -> file.toString().endsWith(".log"))) {
+            Path newest = segments.max(Comparator.naturalOrder()).orElseThrow();
+            long number = Long.parseLong(newest.getFileName().toString().replaceAll("[^0-9]", ""));
+            assertThat(LogFrame.format(number, Files.readAllBytes(newest)))
+                    .as("the first release refuses this format")
+                    .hasValue(2);
+        }
+    }
+
+    @Test
+    void eachReleaseContinues_theFilesOfTheOther() {
+        assertShared(directory.resolve("files"));
     }
 }

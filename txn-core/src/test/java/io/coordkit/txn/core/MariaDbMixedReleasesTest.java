@@ -30,7 +30,7 @@ class MariaDbMixedReleasesTest extends MixedReleasesContract {
     @Test
     void tableThatATransactionUses_isNotWaitedForForLong() throws Exception {
         DataSource database = database();
-        first().ask(database, "commit old");
+        FirstRelease.loadTables(database);
         TxnLog early;
         try (Connection reader = database.getConnection();
                 Statement statement = reader.createStatement()) {
@@ -49,21 +49,23 @@ class MariaDbMixedReleasesTest extends MixedReleasesContract {
     @Test
     void processesThatMigrateAtTheSameTime_allSucceed() throws Exception {
         DataSource database = database();
-        first().ask(database, "commit old");
+        FirstRelease.loadTables(database);
         Callable<TxnLog> opening = () -> SqlTxnLog.using(database);
         List<TxnLog> logs = Crowd.run(Collections.nCopies(8, opening));
         for (int i = 0; i < logs.size(); i++) {
             decide(logs.get(i), "gid-" + i);
             assertThat(logs.get(0).facts("gid-" + i)).hasValue(FACTS);
         }
-        assertThat(logs.get(0).facts("old")).hasValue(TxnFacts.NONE);
-        assertThat(new LogUser().apply(database, "find old")).contains("whole: true");
+        assertThat(logs.get(0).facts("committed")).hasValue(TxnFacts.NONE);
+        FirstRelease.assertHasTheCommit(logs.get(0), "committed");
+        FirstRelease.commit(database, "after-the-migration");
+        FirstRelease.assertHasTheCommit(logs.get(0), "after-the-migration");
     }
 
     @Test
     void accountThatMayNotAlterTheTable_worksWithoutTheFacts() throws Exception {
         MysqlDataSource database = database();
-        first().ask(database, "commit old");
+        FirstRelease.loadTables(database);
         String name = "clerk" + System.nanoTime() % 1_000_000_000;
         try (Connection admin = database.getConnection();
                 Statement statement = admin.createStatement()) {

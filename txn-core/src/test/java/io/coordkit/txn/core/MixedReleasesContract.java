@@ -13,17 +13,17 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Processes of the first release and of today on one table. */
+/** Processes of the last release and of today on one table. */
 abstract class MixedReleasesContract {
     static final Duration LONG = Duration.ofMinutes(10);
     static final TxnFacts FACTS = TxnFacts.NONE.ofKind("tcc").abortedBy(AbortCode.REFUSED, "stock");
 
-    private final FirstRelease first = new FirstRelease();
+    private final LastRelease released = new LastRelease();
     private final LogUser today = new LogUser();
 
     @AfterEach
     void close() {
-        first.close();
+        released.close();
     }
 
     /** An empty database. */
@@ -34,29 +34,29 @@ abstract class MixedReleasesContract {
         log.decide(new TxnProposal(gid, abort, log.now().plus(LONG), "gone/1", List.of()), FACTS);
     }
 
-    FirstRelease first() {
-        return first;
-    }
-
     @Test
     void eachReleaseReadsFinishesAndClaims_whatTheOtherWrote() throws Exception {
-        DataSource database = database();
-        List<String> written = first.ask(database, "commit first-1");
-        first.ask(database, "commit first-2");
-        assertThat(today.apply(database, "find first-1")).containsExactly(written.get(0), "whole: true");
-        assertThat(today.apply(database, "finish first-1")).containsExactly("COMMITTED");
+        assertShared(database());
+    }
 
-        List<String> writtenToday = today.apply(database, "commit today-1");
-        today.apply(database, "commit today-2");
-        assertThat(first.ask(database, "find today-1")).containsExactly(writtenToday.get(0), "whole: true");
-        assertThat(first.ask(database, "finish today-1")).containsExactly("COMMITTED");
+    /** @param store an empty database or directory */
+    final void assertShared(Object store) {
+        List<String> written = released.ask(store, "commit released-1");
+        released.ask(store, "commit released-2");
+        assertThat(today.apply(store, "find released-1")).containsExactly(written.get(0), "whole: true");
+        assertThat(today.apply(store, "finish released-1")).containsExactly("COMMITTED");
 
-        assertThat(first.ask(database, "claim first")).containsExactly("first-2 2", "today-2 2");
-        first.ask(database, "leave first");
-        assertThat(today.apply(database, "claim today")).containsExactly("first-2 3", "today-2 3");
-        today.apply(database, "leave today");
-        assertThat(first.ask(database, "claim first")).containsExactly("first-2 4", "today-2 4");
-        assertThat(first.ask(database, "commit first-3")).hasSize(1);
-        assertThat(today.apply(database, "find first-3")).contains("whole: true");
+        List<String> writtenToday = today.apply(store, "commit today-1");
+        today.apply(store, "commit today-2");
+        assertThat(released.ask(store, "find today-1")).containsExactly(writtenToday.get(0), "whole: true");
+        assertThat(released.ask(store, "finish today-1")).containsExactly("COMMITTED");
+
+        assertThat(released.ask(store, "claim released")).containsExactly("released-2 2", "today-2 2");
+        released.ask(store, "leave released");
+        assertThat(today.apply(store, "claim today")).containsExactly("released-2 3", "today-2 3");
+        today.apply(store, "leave today");
+        assertThat(released.ask(store, "claim released")).containsExactly("released-2 4", "today-2 4");
+        assertThat(released.ask(store, "commit released-3")).hasSize(1);
+        assertThat(today.apply(store, "find released-3")).contains("whole: true");
     }
 }

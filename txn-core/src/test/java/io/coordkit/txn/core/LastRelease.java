@@ -1,0 +1,72 @@
+package io.coordkit.txn.core;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The transaction logs of the last release, in a class loader of their own. Its jars are in the directory of the
+ * system property {@code coordkit.released}, by default {@code compatibility/released/lib}.
+ */
+final class LastRelease implements AutoCloseable {
+    private final URLClassLoader classes;
+    private final BiFunction<Object, String, List<String>> user;
+
+    LastRelease() {
+        Path jars = Path.of(System.getProperty("coordkit.released", "../compatibility/released/lib"));
+        List<URL> path = new ArrayList<>();
+        for (String jar : List.of("txn-core.jar", "coord-api.jar")) {
+            if (!Files.exists(jars.resolve(jar))) {
+                throw new IllegalStateException("No " + jar + " of the last release in " + jars.toAbsolutePath());
+            }
+            path.add(url(jars.resolve(jar)));
+        }
+        // The released jars come first, so that they hide the classes of today.
+        Stream.of(System.getProperty("java.class.path").split(java.io.File.pathSeparator, -1))
+                .map(entry -> url(Path.of(entry)))
+                .forEach(path::add);
+        classes = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        user = user();
+    }
+
+    private static URL url(Path path) {
+        try {
+            return path.toUri().toURL();
+        } catch (MalformedURLException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private BiFunction<Object, String, List<String>> user() {
+        try {
+            Class<?> type = classes.loadClass(LogUser.class.getName());
+            return (BiFunction<Object, String, List<String>>)
+                    type.getConstructor().newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The answer of a {@link LogUser} in that class loader. */
+    List<String> ask(Object store, String command) {
+        return user.apply(store, command);
+    }
+
+    @Override
+    public void close() {
+        try {
+            classes.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
