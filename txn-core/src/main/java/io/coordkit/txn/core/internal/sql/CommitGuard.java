@@ -57,7 +57,7 @@ public final class CommitGuard {
         if (TransactionRules.isPlain(sql)) {
             return false;
         }
-        SqlText text = SqlText.read(sql, rules().syntax(session, sql.indexOf('\\') >= 0));
+        SqlText text = SqlText.read(sql, rules().syntax(sql.indexOf('\\') < 0 ? "" : rules().mode(session)));
         boolean isUnknown = text.hasCodeComment();
         for (String statement : text.statements()) {
             Effect effect = rules().effect(statement);

@@ -7,8 +7,8 @@ import java.util.List;
 public final class SqlStatements {
     private SqlStatements() {}
 
-    /** Returns the statements in upper case, with single spaces, without comments and without the text in quotes. */
+    /** Returns the statements in the simplified form that {@link SqlText} describes. */
     public static List<String> of(String sql, DatabaseKind database) {
-        return TransactionRules.of(database).statements(sql);
+        return SqlText.read(sql, TransactionRules.of(database).syntax("")).statements();
     }
 }

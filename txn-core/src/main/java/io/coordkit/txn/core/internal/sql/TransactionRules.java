@@ -8,7 +8,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +42,12 @@ enum TransactionRules {
         private static final int NO_SUCH_SAVEPOINT = 1305;
 
         @Override
-        SqlSyntax syntax(Connection session, boolean hasBackslash) throws SQLException {
-            String mode = hasBackslash ? value(session, "SELECT @@SESSION.sql_mode") : "";
+        String mode(Connection session) throws SQLException {
+            return value(session, "SELECT @@SESSION.sql_mode");
+        }
+
+        @Override
+        SqlSyntax newSyntax(String mode) {
             boolean escapes = !mode.contains("NO_BACKSLASH_ESCAPES");
             return new SqlSyntax(
                     anyOf(
@@ -83,7 +89,12 @@ enum TransactionRules {
                     + "|SET (AUTOCOMMIT\\b(?! ?(=|TO)? ?(0|OFF|FALSE)$)|SESSION CHARACTERISTICS\\b)",
             "(ROLLBACK|SET SCHEMA)\\b") {
         @Override
-        SqlSyntax syntax(Connection session, boolean hasBackslash) {
+        String mode(Connection session) {
+            return "";
+        }
+
+        @Override
+        SqlSyntax newSyntax(String mode) {
             return new SqlSyntax(
                     anyOf(between('\'', false), between('"', false), between('`', false), "\\$\\$.*?(?:\\$\\$|\\z)"),
                     anyOf("(?:--|//)[^\\r\\n]*+"),
@@ -115,9 +126,13 @@ enum TransactionRules {
     },
     POSTGRESQL("(COMMIT|END|ABORT|PREPARE TRANSACTION)\\b|ROLLBACK\\b(?! ((WORK|TRANSACTION) )?TO\\b)", "") {
         @Override
-        SqlSyntax syntax(Connection session, boolean hasBackslash) throws SQLException {
-            boolean escapes = hasBackslash
-                    && value(session, "SHOW standard_conforming_strings").equals("off");
+        String mode(Connection session) throws SQLException {
+            return value(session, "SHOW standard_conforming_strings");
+        }
+
+        @Override
+        SqlSyntax newSyntax(String mode) {
+            boolean escapes = mode.equals("off");
             // A string continues, with its kind of escapes, if the next line begins with a quote.
             String gap = "(?:[ \\t\\f]|--[^\\r\\n]*+)*+[\\r\\n](?:\\s|--[^\\r\\n]*+)*+";
             String escaping = between('\'', true) + "(?:" + gap + between('\'', true) + ")*+";
@@ -170,6 +185,9 @@ enum TransactionRules {
     /** Recognises most harmless statements by their first word. */
     private static final Pattern PLAIN = Pattern.compile("\\s*+" + HARMLESS, Pattern.CASE_INSENSITIVE);
 
+    @SuppressWarnings("ImmutableEnumChecker") // a cache
+    private final Map<String, SqlSyntax> syntaxes = new ConcurrentHashMap<>();
+
     private final Pattern ending;
     private final Pattern harmless;
 
@@ -195,7 +213,15 @@ enum TransactionRules {
         return PLAIN.matcher(sql).lookingAt() && sql.indexOf(';') < 0;
     }
 
-    abstract SqlSyntax syntax(Connection session, boolean hasBackslash) throws SQLException;
+    /** Returns the session's setting that decides what a backslash in quotes means. */
+    abstract String mode(Connection session) throws SQLException;
+
+    abstract SqlSyntax newSyntax(String mode);
+
+    /** @param mode the result of {@link #mode}, or empty for the database's default */
+    SqlSyntax syntax(String mode) {
+        return syntaxes.computeIfAbsent(mode, this::newSyntax);
+    }
 
     private static String value(Connection session, String sql) throws SQLException {
         try (Statement statement = session.createStatement();
