@@ -3,24 +3,24 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.spi.TxnBranch;
 
-/** The progress of one branch in the second phase. Immutable. */
-record BranchProgress(TxnBranch branch, boolean acknowledged, int attempts, String lastResult) {
-    static BranchProgress of(TxnBranch branch) {
-        return new BranchProgress(branch, false, 0, "");
+/** The progress of one branch in the second phase. It holds no payload, because it may be kept for long. Immutable. */
+record BranchProgress(String id, String participant, boolean acknowledged, int attempts, String lastResult) {
+    static BranchProgress of(TxnBranch branch, boolean acknowledged) {
+        return new BranchProgress(branch.id(), branch.participant(), acknowledged, 0, "");
     }
 
     BranchProgress after(int attempt, boolean done, String result) {
-        return new BranchProgress(branch, acknowledged || done, Math.max(attempts, attempt), result);
+        return new BranchProgress(id, participant, acknowledged || done, Math.max(attempts, attempt), result);
     }
 
     TxnDetails.Branch details() {
-        return new TxnDetails.Branch(branch.id(), branch.participant(), acknowledged, attempts, lastResult);
+        return new TxnDetails.Branch(id, participant, acknowledged, attempts, lastResult);
     }
 
     /** Describes the progress in one line, for people. */
     @Override
     public String toString() {
-        return "branch " + branch.id() + " (" + branch.participant() + "): "
+        return "branch " + id + " (" + participant + "): "
                 + (acknowledged ? "acknowledged" : attempts + " attempts, last " + lastResult);
     }
 }

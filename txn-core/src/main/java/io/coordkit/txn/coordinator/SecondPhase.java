@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +44,11 @@ final class SecondPhase {
     private final CoordinatorRuntime runtime;
     private final Runnable acknowledged;
     private final Runnable lost;
+    private final Consumer<SecondPhase> givenUp;
     private final AtomicInteger open;
+    /** The number of branches that have neither acknowledged nor been given up. */
+    private final AtomicInteger active;
+
     private final ConcurrentMap<String, BranchProgress> progress = new ConcurrentSkipListMap<>();
 
     /** The ids of the branches that have done the opposite of the decision. */
@@ -56,25 +61,24 @@ final class SecondPhase {
      * @param traceparent the trace in which the transaction began; empty if there is none
      * @param acknowledged runs once, when every branch has acknowledged
      * @param lost runs if another coordinator has taken over the transaction
+     * @param givenUp runs once, when no branch is called any more although not all have acknowledged
      */
     SecondPhase(
             TxnRecord transaction,
             String traceparent,
             CoordinatorRuntime runtime,
             Runnable acknowledged,
-            Runnable lost) {
+            Runnable lost,
+            Consumer<SecondPhase> givenUp) {
         this.transaction = transaction;
         this.context = new LogContext(transaction.gid(), traceparent);
         this.runtime = runtime;
         this.acknowledged = acknowledged;
         this.lost = lost;
+        this.givenUp = givenUp;
+        this.active = new AtomicInteger(transaction.branches().size());
         this.open = new AtomicInteger(transaction.branches().size());
-        transaction.branches().forEach(branch -> progress.put(branch.id(), BranchProgress.of(branch)));
-    }
-
-    /** The epoch that the calls to participants contain. */
-    long epoch() {
-        return transaction.epoch();
+        transaction.branches().forEach(branch -> progress.put(branch.id(), BranchProgress.of(branch, false)));
     }
 
     /** The progress of each branch. */
@@ -126,6 +130,7 @@ final class SecondPhase {
             if (open.decrementAndGet() == 0) {
                 acknowledged.run();
             }
+            branchEnded();
         } else if (reply instanceof BranchReply.Refused refused && refused.code() == Code.STALE_EPOCH) {
             runtime.threads().onLogThread(() -> stale(branch, attempt, refused));
         } else if (reply instanceof BranchReply.Refused refused && refused.code() == Code.HEURISTIC) {
@@ -223,6 +228,13 @@ final class SecondPhase {
                 transaction.gid());
         runtime.threads().onLogThread(() -> mark(problems, 1));
         runtime.observer().on(new CoordEvent.TxnNeedsAttention(transaction.gid(), problems));
+        branchEnded();
+    }
+
+    private void branchEnded() {
+        if (active.decrementAndGet() == 0 && open.get() > 0) {
+            givenUp.accept(this);
+        }
     }
 
     /** Stores the mark, unless another coordinator has taken over the transaction. */

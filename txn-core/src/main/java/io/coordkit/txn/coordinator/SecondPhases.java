@@ -7,25 +7,39 @@ import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The second phases that run on this coordinator, at most one for each transaction. Thread-safe. */
+/**
+ * The second phases that run on this coordinator, at most one for each transaction. Another coordinator may finish a
+ * transaction that was given up here, without telling this one. So only the progress of such transactions is kept, and
+ * only for the latest 1,000. The transaction log has all that is needed to continue them. Thread-safe.
+ */
 final class SecondPhases {
     private static final Logger log = LoggerFactory.getLogger(SecondPhases.class);
+    private static final int MAX_GIVEN_UP = 1_000;
 
     private final CoordinatorRuntime runtime;
     private final FinishedTransactions finished;
     private final ConcurrentMap<String, Running> running = new ConcurrentHashMap<>();
+    private final BlockingQueue<Map.Entry<String, Running>> givenUp = new ArrayBlockingQueue<>(MAX_GIVEN_UP);
 
-    /** @param end completes like the result of {@link SecondPhases#start(TxnRecord, String, TxnProposal, long)} */
-    private record Running(SecondPhase phase, CompletableFuture<Boolean> end) {
+    /**
+     * @param stopCalls makes the second phase stop its calls
+     * @param end completes like the result of {@link SecondPhases#start(TxnRecord, String, TxnProposal, long)}
+     */
+    private record Running(
+            long epoch, Supplier<List<BranchProgress>> progress, Runnable stopCalls, CompletableFuture<Boolean> end) {
         /** Makes no more calls. Callers that wait for the end then ask the log. */
         void stop() {
-            phase.stop();
+            stopCalls.run();
             end.complete(false);
         }
     }
@@ -89,16 +103,33 @@ final class SecondPhases {
                 () -> {
                     // An operator's retry may have started a newer second phase here.
                     running.computeIfPresent(
-                            gid, (same, current) -> current.phase().epoch() > transaction.epoch() ? current : null);
+                            gid, (same, current) -> current.epoch() > transaction.epoch() ? current : null);
                     end.complete(false);
-                });
-        Running earlier = running.put(gid, new Running(phase, end));
+                },
+                ended -> keepOnlyProgress(gid, ended.progress(), end));
+        Running earlier = running.put(gid, new Running(transaction.epoch(), phase::progress, phase::stop, end));
         if (earlier != null) {
-            earlier.phase().stop();
+            earlier.stopCalls().run();
             var unused = end.thenAccept(earlier.end()::complete); // callers may still wait for it
         }
         observeDecision(transaction, start);
         phase.start();
+    }
+
+    private void keepOnlyProgress(String gid, List<BranchProgress> progress, CompletableFuture<Boolean> end) {
+        Running full = running.get(gid);
+        if (full == null || full.end() != end) {
+            return; // it was stopped, or a newer second phase has replaced it
+        }
+        Running kept = new Running(full.epoch(), () -> progress, () -> {}, end);
+        if (running.replace(gid, full, kept)) {
+            while (!givenUp.offer(Map.entry(gid, kept))) {
+                Map.Entry<String, Running> oldest = givenUp.poll();
+                if (oldest != null && running.remove(oldest.getKey(), oldest.getValue())) {
+                    oldest.getValue().stop();
+                }
+            }
+        }
     }
 
     private void acknowledged(TxnRecord transaction, long start) {
@@ -146,7 +177,13 @@ final class SecondPhases {
                     entry.coordinator(),
                     run.deadline(),
                     others);
-            new SecondPhase(cancelled, traceparent, runtime, () -> end.complete(true), () -> end.complete(false))
+            new SecondPhase(
+                            cancelled,
+                            traceparent,
+                            runtime,
+                            () -> end.complete(true),
+                            () -> end.complete(false),
+                            ended -> {})
                     .start();
         }
         return end;
@@ -161,7 +198,7 @@ final class SecondPhases {
     /** Whether the transaction's second phase runs here, with the epoch of the entry or a higher one. */
     boolean isRunning(TxnRecord entry) {
         Running known = running.get(entry.gid());
-        return known != null && known.phase().epoch() >= entry.epoch();
+        return known != null && known.epoch() >= entry.epoch();
     }
 
     /** Makes no more calls for that transaction. */
@@ -179,14 +216,14 @@ final class SecondPhases {
     List<BranchProgress> progress(TxnRecord entry) {
         boolean isFinished = entry.state().isFinished();
         Running known = running.get(entry.gid());
-        if (known != null && !isFinished && known.phase().epoch() >= entry.epoch()) {
-            return known.phase().progress();
+        if (known != null && !isFinished && known.epoch() >= entry.epoch()) {
+            return known.progress().get();
         }
         if (known != null && running.remove(entry.gid(), known)) {
             known.stop();
         }
         return entry.branches().stream()
-                .map(branch -> new BranchProgress(branch, isFinished, 0, ""))
+                .map(branch -> BranchProgress.of(branch, isFinished))
                 .toList();
     }
 

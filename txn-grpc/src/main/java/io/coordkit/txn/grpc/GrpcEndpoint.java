@@ -13,6 +13,7 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,13 +34,26 @@ final class GrpcEndpoint implements BranchEndpoint {
     private final ParticipantFutureStub stub;
     private final Reconnect reconnect;
     private final Duration callTimeout;
+    private final boolean mayBlock;
     private final Runnable onClose;
 
-    GrpcEndpoint(Channel channel, Reconnect reconnect, Duration callTimeout, Runnable onClose) {
-        this.stub = ParticipantGrpc.newFutureStub(channel).withInterceptors(new BranchClientInterceptor());
-        this.reconnect = reconnect;
+    private GrpcEndpoint(Channel channel, Access access, Duration callTimeout, boolean mayBlock, Runnable onClose) {
+        this.stub = ParticipantGrpc.newFutureStub(Bearer.on(channel, access))
+                .withInterceptors(new BranchClientInterceptor());
+        this.reconnect = new Reconnect(channel, System::nanoTime);
         this.callTimeout = callTimeout;
+        this.mayBlock = mayBlock;
         this.onClose = onClose;
+    }
+
+    /** The application's channel may have interceptors that block, for example while they wait for an access token. */
+    static GrpcEndpoint onGivenChannel(Channel channel, Access access, Duration callTimeout, Runnable onClose) {
+        return new GrpcEndpoint(channel, access, callTimeout, true, onClose);
+    }
+
+    /** A channel that Coordkit has built never blocks, because its own threads send the call and wait for the answer. */
+    static GrpcEndpoint onOwnChannel(ManagedChannel channel, Access access, Duration callTimeout) {
+        return new GrpcEndpoint(channel, access, callTimeout, false, channel::shutdownNow);
     }
 
     @Override
@@ -63,10 +77,9 @@ final class GrpcEndpoint implements BranchEndpoint {
         return reply;
     }
 
-    /** The channel's own threads send the call and wait for the answer. */
     @Override
     public boolean mayBlock() {
-        return false;
+        return mayBlock;
     }
 
     private ParticipantFutureStub stubFor(BranchCall call) {

@@ -54,8 +54,7 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider {
     @Override
     public BranchEndpoint open(URI uri, Settings settings, Duration callTimeout) {
         Access access = access(settings);
-        ManagedChannel channel = channel(uri, settings);
-        return GrpcParticipants.endpoint(channel, access, callTimeout, channel::shutdownNow);
+        return GrpcEndpoint.onOwnChannel(channel(uri, settings), access, callTimeout);
     }
 
     /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */

@@ -50,12 +50,7 @@ public final class GrpcParticipants {
         if (callTimeout.compareTo(Duration.ofMillis(10)) < 0 || callTimeout.compareTo(Duration.ofMinutes(10)) > 0) {
             throw new IllegalArgumentException("callTimeout must be between PT0.01S and PT10M, was " + callTimeout);
         }
-        return endpoint(channel, access, callTimeout, () -> {});
-    }
-
-    static BranchEndpoint endpoint(Channel channel, Access access, Duration callTimeout, Runnable onClose) {
-        Channel authorized = Bearer.on(channel, access);
-        return new GrpcEndpoint(authorized, new Reconnect(channel, System::nanoTime), callTimeout, onClose);
+        return GrpcEndpoint.onGivenChannel(channel, access, callTimeout, () -> {});
     }
 
     /**

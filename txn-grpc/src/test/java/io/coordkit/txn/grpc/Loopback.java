@@ -46,7 +46,7 @@ final class Loopback implements AutoCloseable {
 
     /** The client's endpoint. Closing it closes the server and what is behind it. */
     BranchEndpoint client(Runnable closeBehind) {
-        return GrpcParticipants.endpoint(channel, ACCESS, PATIENCE, () -> {
+        return GrpcEndpoint.onGivenChannel(channel, ACCESS, PATIENCE, () -> {
             close();
             closeBehind.run();
         });

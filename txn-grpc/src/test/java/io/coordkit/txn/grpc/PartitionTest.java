@@ -150,7 +150,7 @@ class PartitionTest {
     }
 
     private BranchEndpoint endpoint(TcpProxy link) {
-        return GrpcParticipants.endpoint(channel(link), Loopback.ACCESS, Duration.ofMillis(500), () -> {});
+        return GrpcParticipants.endpoint(channel(link), Loopback.ACCESS, Duration.ofMillis(500));
     }
 
     @BeforeEach

@@ -18,6 +18,11 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.TccCoordinator;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Properties;
@@ -81,6 +86,34 @@ class TccOverGrpcTest {
             tx.enlist("far", Stock.payload(quantity));
             return "bought";
         });
+    }
+
+    @Test
+    void interceptorThatBlocks_doesNotHoldTheCallerBeyondTheTimeout() throws Exception {
+        CompletableFuture<Boolean> token =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, 30, TimeUnit.SECONDS);
+        Channel waitsForToken = new Channel() {
+            @Override
+            public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+                token.join();
+                throw Status.UNAUTHENTICATED.asRuntimeException();
+            }
+
+            @Override
+            public String authority() {
+                return "stock";
+            }
+        };
+        try (Tcc blocked = TccCoordinator.builder()
+                .log(SqlTxnLog.using(logDatabase))
+                .participant("stock", GrpcParticipants.endpoint(waitsForToken, Access.open()))
+                .open()) {
+            Outcome<String> outcome =
+                    blocked.begin("order-1").timeout(ofMillis(200)).run(tx -> tx.enlist("stock", Stock.payload(1)));
+            assertThat(token.complete(true)).as("the interceptor still waits").isTrue();
+            assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
+        }
+        assertThat(nearClient.mayBlock()).as("on a channel of Coordkit").isFalse();
     }
 
     @Test
