@@ -1,7 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.sql.Secrets;
+import io.coordkit.internal.Secrets;
 import org.jspecify.annotations.Nullable;
 
 /**

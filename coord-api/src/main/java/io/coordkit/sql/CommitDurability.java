@@ -1,17 +1,9 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that acknowledged commits of a database are durable, which means that they survive a crash. Code that relies
@@ -41,9 +33,6 @@ import org.slf4j.LoggerFactory;
  * Options and Variables" in MySQL's, "Write Ahead Log" in PostgreSQL's.
  */
 public final class CommitDurability {
-    private static final String FLUSH = "innodb_flush_log_at_trx_commit";
-    private static final Logger log = LoggerFactory.getLogger(CommitDurability.class);
-
     private CommitDurability() {}
 
     /**
@@ -60,71 +49,7 @@ public final class CommitDurability {
                     + " writes would be rolled back when a connection returns to the pool. Use a data source with"
                     + " auto-commit that does not take part in a surrounding transaction");
         }
-        switch (DatabaseKind.of(connection)) {
-            case H2 -> requireH2(connection);
-            case MYSQL -> warnUnlessForced(connection);
-            case POSTGRESQL -> PostgresDurability.require(connection);
-        }
-    }
-
-    private static void requireH2(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT SETTING_VALUE FROM INFORMATION_SCHEMA.SETTINGS"
-                        + " WHERE SETTING_NAME = 'WRITE_DELAY'")) {
-            String delay = rows.next() ? rows.getString(1) : "not reported";
-            if (!"0".equals(delay)) {
-                throw new ConfigurationException(
-                        "H2 database " + JdbcUrl.place(connection.getMetaData().getURL())
-                                + " would lose acknowledged commits when its process is killed: WRITE_DELAY is " + delay
-                                + "; add ;WRITE_DELAY=0 to the URL");
-            }
-        }
-    }
-
-    private static void warnUnlessForced(Connection connection) throws SQLException {
-        Map<String, String> settings = settings(connection);
-        String remedy = remedy(settings);
-        if (!remedy.isEmpty()) {
-            log.warn(
-                    "Database {} may lose acknowledged commits when its machine fails, and with them transaction"
-                            + " decisions or ids. Its settings are {}. Run {} and set the same in the server's"
-                            + " configuration file",
-                    JdbcUrl.place(connection.getMetaData().getURL()),
-                    settings,
-                    remedy);
-        }
-    }
-
-    /**
-     * Returns the server's settings that affect the durability of commits. Settings that this server version does not
-     * have are missing.
-     */
-    static Map<String, String> settings(Connection connection) throws SQLException {
-        Map<String, String> settings = new TreeMap<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin',"
-                        + " 'sync_binlog', 'binlog_storage_engine', '" + FLUSH + "')")) {
-            while (rows.next()) {
-                settings.put(rows.getString(1).toLowerCase(Locale.ROOT), rows.getString(2));
-            }
-        }
-        return settings;
-    }
-
-    /** Returns the SQL statements that make commits durable; empty if commits are durable already. */
-    static String remedy(Map<String, String> settings) {
-        String flush = settings.getOrDefault(FLUSH, "1");
-        if (flush.equals("3")) {
-            return "";
-        }
-        boolean binaryLogIsApart = "ON".equalsIgnoreCase(settings.get("log_bin"))
-                && !"innodb".equalsIgnoreCase(settings.get("binlog_storage_engine"));
-        return Stream.of(
-                        flush.equals("1") ? "" : "SET GLOBAL " + FLUSH + " = 1",
-                        binaryLogIsApart && !"1".equals(settings.get("sync_binlog"))
-                                ? "SET GLOBAL sync_binlog = 1"
-                                : "")
-                .filter(statement -> !statement.isEmpty())
-                .collect(Collectors.joining("; "));
+        Statements sql = Statements.on(connection);
+        sql.dialect().requireDurable(sql, JdbcUrl.place(connection.getMetaData().getURL()));
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.sql;
 
+import io.coordkit.internal.sql.Dialect;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -49,12 +50,9 @@ public final class JdbcUrl {
 
     /** The unit in which a driver expects time limits; empty if it has none. */
     private static Optional<Duration> unit(String jdbcUrl) {
-        if (jdbcUrl.startsWith("jdbc:postgresql:")) {
-            return Optional.of(Duration.ofSeconds(1));
-        }
-        return jdbcUrl.startsWith("jdbc:mysql:") || jdbcUrl.startsWith("jdbc:mariadb:")
-                ? Optional.of(Duration.ofMillis(1))
-                : Optional.empty();
+        return Dialect.all()
+                .flatMap(dialect -> dialect.timeoutUnit(jdbcUrl).stream())
+                .findFirst();
     }
 
     /** Rounds up, because 0 would mean that there is no limit. */

@@ -1,96 +1,21 @@
 package io.coordkit.sql;
 
-import java.sql.SQLException;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Objects;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-
 /**
- * Replaces passwords and other secrets in messages by {@code ***}. Drivers and connection pools often quote the
- * complete URL, with its password, in an exception or in its cause. So code must call this class before it logs or
- * throws such a text or exception.
+ * Internal: replaces passwords and other secrets in messages by {@code ***}.
  *
- * <p>This class recognizes {@code //user:password@host}. It also recognizes settings whose name contains a word for
- * password, passphrase or secret, such as {@code ?password=...}, {@code ;PASSWORD=...} and {@code (password=...)}. If
- * the end of a secret is uncertain, the text after the secret is hidden too.
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class Secrets {
-    private static final String HIDDEN = "***";
-    private static final Pattern LOGIN = Pattern.compile("//[^\\s'\"]*@");
-    /**
-     * Matches a secret and all text up to the next setting, because a password may contain blanks, quotes and
-     * parentheses.
-     */
-    private static final Pattern SETTING =
-            Pattern.compile("(?i)((?:password|passwd|pwd|passphrase|secret)[\\w.-]*=)[^&;\\r\\n]+");
-
     private Secrets() {}
 
     /** Returns the text with {@code ***} in place of its secrets. */
     public static String hide(String text) {
-        boolean login = text.contains("//") && text.contains("@");
-        String withoutLogin = login ? LOGIN.matcher(text).replaceAll("//" + HIDDEN + "@") : text;
-        return text.indexOf('=') < 0
-                ? withoutLogin
-                : SETTING.matcher(withoutLogin).replaceAll("$1" + HIDDEN);
+        return io.coordkit.internal.Secrets.hide(text);
     }
 
-    /**
-     * Returns an exception whose messages contain no secrets. If the failure contains none, the result is the failure
-     * itself. Otherwise, the result is a copy with the same stack traces. The copy of an {@link SQLException} keeps the
-     * error code and the SQL state.
-     */
+    /** Returns the failure itself if its messages contain no secrets, and otherwise a copy without them. */
     public static Throwable hide(Throwable failure) {
-        return hasSecret(failure, seen()) ? copy(failure, seen()) : failure;
-    }
-
-    /**
-     * Returns an empty set for the failures that were already visited. The set prevents endless loops, because an
-     * exception can be its own indirect cause.
-     */
-    private static Set<Throwable> seen() {
-        return Collections.newSetFromMap(new IdentityHashMap<>());
-    }
-
-    private static boolean hasSecret(Throwable failure, Set<Throwable> seen) {
-        String text = failure.toString();
-        return !hide(text).equals(text) || related(failure).filter(seen::add).anyMatch(each -> hasSecret(each, seen));
-    }
-
-    private static Stream<Throwable> related(Throwable failure) {
-        Stream<@Nullable Throwable> direct =
-                Stream.of(failure.getCause(), failure instanceof SQLException sql ? sql.getNextException() : null);
-        return Stream.concat(direct, Arrays.stream(failure.getSuppressed())).filter(Objects::nonNull);
-    }
-
-    private static Throwable copy(Throwable failure, Set<Throwable> seen) {
-        seen.add(failure);
-        Throwable copy = failure instanceof SQLException sql
-                ? new SQLException(hide(String.valueOf(sql.getMessage())), sql.getSQLState(), sql.getErrorCode())
-                : new HiddenException(hide(failure.toString()));
-        copy.setStackTrace(failure.getStackTrace());
-        Throwable cause = failure.getCause();
-        if (cause != null && !seen.contains(cause)) {
-            copy.initCause(copy(cause, seen));
-        }
-        related(failure).filter(each -> !seen.contains(each)).forEach(each -> copy.addSuppressed(copy(each, seen)));
-        return copy;
-    }
-
-    /**
-     * Replaces an exception whose message contained a secret. The new message begins with the original exception's
-     * class name.
-     */
-    private static final class HiddenException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        HiddenException(String message) {
-            super(message);
-        }
+        return io.coordkit.internal.Secrets.hide(failure);
     }
 }

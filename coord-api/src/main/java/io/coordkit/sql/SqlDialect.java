@@ -3,6 +3,7 @@ package io.coordkit.sql;
 import io.coordkit.ConfigurationException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.stream.Stream;
 
 /**
  * The kinds of databases that the first release supported.
@@ -39,11 +40,11 @@ public enum SqlDialect {
      * @throws ConfigurationException if the database is not supported, or has no constant in this type
      */
     public static SqlDialect of(Connection connection) throws SQLException {
-        return switch (DatabaseKind.of(connection)) {
-            case MYSQL -> MYSQL;
-            case H2 -> H2;
-            case POSTGRESQL ->
-                throw new ConfigurationException("SqlDialect does not know PostgreSQL; use DatabaseKind instead");
-        };
+        DatabaseKind found = DatabaseKind.of(connection);
+        return Stream.of(values())
+                .filter(dialect -> dialect.kind == found)
+                .findFirst()
+                .orElseThrow(() -> new ConfigurationException(
+                        "SqlDialect does not know PostgreSQL or later databases; use DatabaseKind instead"));
     }
 }

@@ -1,12 +1,16 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Tables;
 import io.coordkit.lock.FenceMark;
 import io.coordkit.lock.Hold;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -61,7 +65,7 @@ public final class SqlFence {
             requireColumn(connection, "fence_token", "BIGINT", Long.MAX_VALUE);
             checked = true;
         }
-        int keyType = DatabaseKind.of(connection).openType();
+        int keyType = Dialect.of(connection).openType();
         int updated;
         try (PreparedStatement update = connection.prepareStatement(raise)) {
             update.setInt(1, era);
@@ -92,7 +96,8 @@ public final class SqlFence {
      * number in place of a larger token. The fence would then accept every lock holder.
      */
     private void requireColumn(Connection connection, String column, String type, long needed) throws SQLException {
-        long largest = SqlSchema.largest(connection, table, column);
+        Statements sql = Statements.on(connection);
+        long largest = Tables.largest(sql, Tables.of(sql, Optional.empty()).find(sql, table), column);
         if (largest < needed) {
             throw new ConfigurationException(
                     "Column " + column + " of table " + table + " cannot store numbers above " + largest

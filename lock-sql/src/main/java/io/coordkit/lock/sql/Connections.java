@@ -1,7 +1,7 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.sql.Secrets;
+import io.coordkit.internal.Secrets;
 import io.coordkit.sql.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,9 +1,9 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.StartFailure;
 import io.coordkit.sql.CommitDurability;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlSchema;
-import io.coordkit.sql.StartFailure;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -73,6 +73,7 @@ final class CancelKindColumn {
      * there would be no table {@code orders}. Here the old table exists until the copy is complete, and the next start
      * repeats an interrupted copy.
      */
+    @SuppressWarnings("deprecation") // an application would use a migration tool
     private static boolean copyOnH2(Connection connection, Statement statement) throws SQLException {
         if (!exists(statement, "orders", "cancel_kind")) {
             if (hasPrepared(statement)) {

@@ -15,6 +15,7 @@ public final class Tables {
      * @param owner a class in the package with the scripts, see {@link SqlSchema}
      * @throws StartupException if a table cannot be created
      */
+    @SuppressWarnings("deprecation") // an application would use a migration tool
     public static void ensure(DataSource database, Class<?> owner, String... names) {
         for (String name : names) {
             try (Connection connection = database.getConnection()) {

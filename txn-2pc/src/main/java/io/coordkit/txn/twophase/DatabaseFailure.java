@@ -2,8 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.sql.StartFailure;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.StartFailure;
 import java.sql.SQLException;
 
 /** Creates the exceptions for databases that cannot be opened. Each message names the database. */

@@ -1,9 +1,9 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.DriverSession;
 import io.coordkit.sql.CommitDurability;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.DriverSession;
 import io.coordkit.txn.core.internal.sql.SqlStatements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -2,9 +2,9 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.Secrets;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
-import io.coordkit.sql.Secrets;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.coordinator.CoordinatorSettings;
 import io.coordkit.txn.spi.TwoPhaseProvider;

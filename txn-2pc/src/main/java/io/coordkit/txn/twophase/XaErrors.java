@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.sql.Secrets;
+import io.coordkit.internal.Secrets;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;

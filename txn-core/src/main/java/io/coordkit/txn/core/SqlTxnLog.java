@@ -2,11 +2,11 @@ package io.coordkit.txn.core;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.StartFailure;
 import io.coordkit.sql.CommitDurability;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.sql.SqlSchema;
-import io.coordkit.sql.StartFailure;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;

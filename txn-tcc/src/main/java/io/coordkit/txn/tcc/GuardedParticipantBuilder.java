@@ -2,10 +2,10 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.StartFailure;
 import io.coordkit.sql.CommitDurability;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlSchema;
-import io.coordkit.sql.StartFailure;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.coordinator.DetachedInquiries;

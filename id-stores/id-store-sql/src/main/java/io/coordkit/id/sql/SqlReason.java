@@ -1,6 +1,6 @@
 package io.coordkit.id.sql;
 
-import io.coordkit.sql.Secrets;
+import io.coordkit.internal.Secrets;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.coordkit.sql;
+package io.coordkit.internal.sql;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

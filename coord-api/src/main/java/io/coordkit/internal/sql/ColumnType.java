@@ -1,7 +1,10 @@
-package io.coordkit.sql;
+package io.coordkit.internal.sql;
 
 import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -79,6 +82,13 @@ record ColumnType(Kind kind, long capacity, boolean padded, Comparison compariso
                 comparison(type, name),
                 UNICODE.contains(name.split("_", 2)[0]),
                 !rest.contains("not null") && !rest.contains("primary key"));
+    }
+
+    /** Returns the definitions of columns in their order, by their names in lower case. */
+    static Map<String, String> byName(List<Map.Entry<String, String>> columns) {
+        Map<String, String> all = new LinkedHashMap<>();
+        columns.forEach(column -> all.put(column.getKey().toLowerCase(Locale.ROOT), column.getValue()));
+        return all;
     }
 
     private static Comparison comparison(String type, String collation) {

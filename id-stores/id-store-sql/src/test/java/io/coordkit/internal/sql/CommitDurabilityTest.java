@@ -1,4 +1,4 @@
-package io.coordkit.sql;
+package io.coordkit.internal.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,6 +42,6 @@ class CommitDurabilityTest {
             statement.execute("SET GLOBAL innodb_flush_log_at_trx_commit = " + flush);
             statement.execute("SET GLOBAL sync_binlog = " + sync);
         }
-        return CommitDurability.remedy(CommitDurability.settings(connection));
+        return MySqlDialect.durabilityRemedy(MySqlDialect.durabilitySettings(Statements.on(connection)));
     }
 }

@@ -1,0 +1,58 @@
+package io.coordkit.jdbc.internal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection that somebody must give back.
+ *
+ * @param spare where the connection goes back to; null for its pool
+ * @param networkTimeout the connection's own limit for an answer, in milliseconds
+ */
+record Borrowed(Connection connection, @Nullable Spare spare, int networkTimeout) {
+    private static final Logger log = LoggerFactory.getLogger(Borrowed.class);
+
+    /** Takes a connection from a data source. The first call on it makes a lazy proxy choose its target now. */
+    static Borrowed from(DataSource source) throws SQLException {
+        Connection connection = source.getConnection();
+        try {
+            return new Borrowed(connection, null, connection.getNetworkTimeout());
+        } catch (SQLException | RuntimeException e) {
+            new Borrowed(connection, null, 0).close();
+            throw e;
+        }
+    }
+
+    Borrowed of(Spare home) {
+        return new Borrowed(connection, home, networkTimeout);
+    }
+
+    /** Gives back a connection that still works. */
+    void giveBack() {
+        if (spare == null) {
+            close();
+        } else {
+            spare.giveBack(this);
+        }
+    }
+
+    /** Gives the connection to its pool, also if it is a spare one. */
+    void discard() {
+        close();
+        if (spare != null) {
+            spare.lost();
+        }
+    }
+
+    void close() {
+        try {
+            connection.close();
+        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+            log.debug("A connection could not be closed", e);
+        }
+    }
+}

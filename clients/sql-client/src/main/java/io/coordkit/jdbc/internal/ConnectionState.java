@@ -1,0 +1,64 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.Dialect;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * Sets what Coordkit's statements need on a connection, which may come in any state, and restores it afterwards. The
+ * isolation level and the schema stay as they are: statements are repeated after serialization failures, and name their
+ * schema. Not thread-safe.
+ */
+final class ConnectionState {
+    private final Connection connection;
+    private final int timeoutBefore;
+    private final int timeout;
+    private boolean autoCommitBefore = true;
+    private boolean autoCommit = true;
+    private boolean wasReadOnly;
+
+    ConnectionState(Borrowed borrowed, Limits limits) {
+        this.connection = borrowed.connection();
+        this.timeoutBefore = borrowed.networkTimeout();
+        this.timeout = limits.millis(timeoutBefore);
+    }
+
+    /** @param mayBeReadOnly whether to ask the connection about that, which takes a round trip with some drivers */
+    void prepare(Dialect dialect, boolean mayBeReadOnly) throws SQLException {
+        if (timeout != timeoutBefore) {
+            connection.setNetworkTimeout(Runnable::run, timeout);
+        }
+        if (!connection.getAutoCommit()) {
+            dialect.endAbandonedTransaction(connection); // switching auto-commit on would commit it
+            autoCommitBefore = false;
+            autoCommit = false;
+        }
+        if (mayBeReadOnly && connection.isReadOnly()) {
+            connection.setReadOnly(false);
+            wasReadOnly = true;
+        }
+    }
+
+    Duration answerLimit() {
+        return Duration.ofMillis(timeout);
+    }
+
+    /** No transaction may be open if this switches auto-commit on. */
+    void setAutoCommit(boolean on) throws SQLException {
+        if (autoCommit != on) {
+            connection.setAutoCommit(on);
+            autoCommit = on;
+        }
+    }
+
+    void restore() throws SQLException {
+        setAutoCommit(autoCommitBefore);
+        if (wasReadOnly) {
+            connection.setReadOnly(true);
+        }
+        if (timeout != timeoutBefore) {
+            connection.setNetworkTimeout(Runnable::run, timeoutBefore);
+        }
+    }
+}

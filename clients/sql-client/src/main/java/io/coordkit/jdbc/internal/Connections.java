@@ -1,0 +1,192 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.time.Uninterruptibly;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Borrows the connections of one client, and gives them back. An application's data source is only called on the
+ * client's own threads. On a caller's thread, it could return the connection of the caller's transaction, or of the
+ * caller's tenant. Thread-safe.
+ */
+final class Connections {
+    private static final int BORROWERS = 32;
+    private static final Duration IDLE = Duration.ofSeconds(1);
+
+    /** An interrupted thread still waits this long, so that it can finish its work, such as a last write. */
+    private static final Duration DESPITE_INTERRUPT = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(Connections.class);
+
+    private final DataSource source;
+    private final Threads threads = Threads.ofOpener();
+    private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
+    private final Overruns overruns = new Overruns(threads);
+    private volatile @Nullable Dialect dialect;
+    private volatile Optional<KnownPool> pool = Optional.empty();
+    private volatile boolean mayBeReadOnly;
+
+    Connections(DataSource source) {
+        this.source = source;
+    }
+
+    DataSource source() {
+        return source;
+    }
+
+    Threads threads() {
+        return threads;
+    }
+
+    /** Returns a pool whose threads end so soon that it need not be closed. */
+    ThreadPoolExecutor pool(String name, int size) {
+        ThreadPoolExecutor created = threads.pool(name, size);
+        created.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS);
+        return created;
+    }
+
+    /** The application's pool; empty if it is unknown, or before the first connection. */
+    Optional<KnownPool> knownPool() {
+        return pool;
+    }
+
+    /**
+     * Borrows a connection, and prepares it.
+     *
+     * @param spare used if it is free before the pool has a connection; null to wait only for the pool
+     * @throws NoConnectionException if the data source gives none
+     */
+    Session open(@Nullable Spare spare, Limits limits) throws SQLException {
+        Borrowed borrowed = borrow(spare);
+        ConnectionState state = new ConnectionState(borrowed, limits);
+        try {
+            boolean isFirst = dialect == null;
+            Dialect known = dialect(borrowed);
+            state.prepare(known, isFirst || mayBeReadOnly);
+            Session session = new Session(this, borrowed, state, known);
+            overruns.watch(session);
+            return session;
+        } catch (SQLException e) {
+            drop(borrowed, Session.Health.BROKEN);
+            throw e;
+        } catch (RuntimeException | Error e) {
+            borrowed.discard();
+            throw e;
+        }
+    }
+
+    private Dialect dialect(Borrowed first) throws SQLException {
+        Dialect known = dialect;
+        if (known == null) {
+            known = Dialect.of(first.connection());
+            dialect = known;
+        }
+        return known;
+    }
+
+    private Borrowed borrow(@Nullable Spare spare) throws SQLException {
+        Borrowed free = spare == null ? null : spare.take();
+        if (free != null) {
+            return free;
+        }
+        if (spare == null && (source instanceof OwnSource || threads.ownsCurrentThread())) {
+            return fromSource();
+        }
+        CompletableFuture<Borrowed> first = new CompletableFuture<>();
+        if (spare != null) {
+            spare.lendTo(first);
+        }
+        Runnable borrower = () -> borrowFor(first);
+        borrowers.execute(borrower);
+        try {
+            return await(first);
+        } finally {
+            borrowers.remove(borrower);
+        }
+    }
+
+    private Borrowed fromSource() throws NoConnectionException {
+        Borrowed borrowed;
+        try {
+            borrowed = Borrowed.from(source);
+        } catch (SQLException | RuntimeException e) { // pools throw both
+            throw new NoConnectionException(e);
+        }
+        if (dialect == null && !(source instanceof OwnSource)) {
+            pool = KnownPool.of(source); // on this thread, because a router unwraps to the pool of the thread's tenant
+        }
+        return borrowed;
+    }
+
+    private void borrowFor(CompletableFuture<Borrowed> first) {
+        try {
+            if (!first.isDone()) {
+                Borrowed borrowed = fromSource();
+                if (!first.complete(borrowed)) {
+                    borrowed.close();
+                }
+            }
+        } catch (NoConnectionException | Error e) {
+            first.completeExceptionally(e);
+        }
+    }
+
+    private static Borrowed await(CompletableFuture<Borrowed> first) throws NoConnectionException {
+        while (true) {
+            try {
+                return Uninterruptibly.get(first, DESPITE_INTERRUPT);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof NoConnectionException none ? none : new NoConnectionException(e);
+            } catch (TimeoutException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    first.completeExceptionally(
+                            new NoConnectionException(new SQLException("interrupted while waiting for a connection")));
+                }
+            }
+        }
+    }
+
+    /** @param keeper gets a good connection of the pool, if it wants one */
+    void giveBack(Session session, Borrowed borrowed, Session.Health health, @Nullable Spare keeper) {
+        overruns.forget(session);
+        if (health != Session.Health.GOOD) {
+            drop(borrowed, health);
+        } else if (keeper != null && borrowed.spare() == null) {
+            keeper.offer(borrowed);
+        } else {
+            borrowed.giveBack();
+        }
+    }
+
+    /**
+     * A write can be refused because the last user has left the connection read-only, or because its server is no longer
+     * the primary. The first case is ruled out before connections are closed.
+     */
+    private void drop(Borrowed borrowed, Session.Health health) {
+        boolean isBroken = health == Session.Health.BROKEN;
+        try {
+            if (source instanceof OwnSource own) {
+                own.evict(borrowed.connection(), !isBroken);
+            } else if (!isBroken && !mayBeReadOnly) {
+                mayBeReadOnly = true;
+            } else if (isBroken || pool.filter(KnownPool::noticesAborts).isPresent()) {
+                borrowed.connection().abort(Runnable::run);
+            }
+        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+            log.debug("A bad connection could not be closed", e);
+        }
+        borrowed.discard();
+    }
+}

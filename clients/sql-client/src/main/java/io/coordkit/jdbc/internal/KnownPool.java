@@ -1,0 +1,103 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.DriverTypes;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An application's pool whose size and load can be read. JDBC has no methods for that, so each kind of pool is called
+ * through its own public methods. Thread-safe.
+ */
+final class KnownPool {
+    private static final Logger log = LoggerFactory.getLogger(KnownPool.class);
+
+    /**
+     * @param load the method that returns the object with the method {@code active}; empty if the pool has that itself
+     * @param noticesAborts whether the pool removes a connection that comes back closed
+     */
+    private record Kind(String type, String size, String load, String active, boolean noticesAborts) {}
+
+    private static final List<Kind> KINDS = List.of(
+            new Kind(
+                    "com.zaxxer.hikari.HikariDataSource",
+                    "getMaximumPoolSize",
+                    "getHikariPoolMXBean",
+                    "getActiveConnections",
+                    true),
+            new Kind("org.apache.tomcat.jdbc.pool.DataSource", "getMaxActive", "", "getActive", false),
+            new Kind("org.apache.commons.dbcp2.BasicDataSource", "getMaxTotal", "", "getNumActive", true));
+
+    private final Kind kind;
+    private final DriverTypes.Unwrapped pool;
+    private final Method size;
+    private final Object load;
+    private final Method active;
+
+    private KnownPool(Kind kind, DriverTypes.Unwrapped pool) throws ReflectiveOperationException {
+        this.kind = kind;
+        this.pool = pool;
+        this.size = pool.type().getMethod(kind.size());
+        this.load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
+        this.active = load.getClass().getMethod(kind.active());
+    }
+
+    /** Returns the pool that the data source is or wraps. Call this after the pool has lent its first connection. */
+    static Optional<KnownPool> of(DataSource source) {
+        try {
+            for (Kind kind : KINDS) {
+                Optional<DriverTypes.Unwrapped> pool = DriverTypes.unwrap(source, kind.type());
+                if (pool.isPresent()) {
+                    return Optional.of(new KnownPool(kind, pool.get()));
+                }
+            }
+        } catch (SQLException | ReflectiveOperationException | RuntimeException e) { // wrappers throw anything
+            log.debug("The size of the pool behind {} cannot be read", source.getClass(), e);
+        }
+        return Optional.empty();
+    }
+
+    /** The pool's own object, which is the same for all its wrappers. */
+    Object identity() {
+        return pool.target();
+    }
+
+    /** Whether the data source is the pool itself. Only then are its connections the same for every thread. */
+    boolean isExactly(DataSource source) {
+        return source.getClass() == pool.type();
+    }
+
+    boolean noticesAborts() {
+        return kind.noticesAborts();
+    }
+
+    /** The greatest number of connections; 0 if that is unknown or unlimited. */
+    int size() {
+        return Math.max(0, number(size, pool.target()));
+    }
+
+    /** Whether a borrower would have to wait. */
+    boolean isExhausted() {
+        return number(active, load) >= size();
+    }
+
+    boolean isClosed() {
+        try {
+            return Boolean.TRUE.equals(pool.call("isClosed"));
+        } catch (ReflectiveOperationException e) {
+            return false; // Tomcat's pool does not tell
+        }
+    }
+
+    private static int number(Method method, Object target) {
+        try {
+            return (Integer) method.invoke(target);
+        } catch (ReflectiveOperationException e) {
+            return 0;
+        }
+    }
+}

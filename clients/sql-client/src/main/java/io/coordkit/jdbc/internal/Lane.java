@@ -1,0 +1,183 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.BackendUnreachableException;
+import io.coordkit.CoordException;
+import io.coordkit.internal.sql.Failure;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one kind of work of a {@link SqlClient}, each time on a borrowed connection.
+ *
+ * <p>Callers may hold all connections of the application's pool while they wait for Coordkit. So after {@link #reserve},
+ * a lane has a spare connection, which it uses while the pool is exhausted. Thread-safe.
+ */
+public final class Lane {
+    private static final Logger log = LoggerFactory.getLogger(Lane.class);
+
+    /** The kind of work. Each kind has its own spare connection, so that it never waits for another kind. */
+    public enum Use {
+        /** Coordkit's own statements, which are short. */
+        STATEMENTS,
+        /** Transactions with the application's code, which may take long and may call Coordkit itself. */
+        USER_CODE,
+        /**
+         * Renewals of locks. No other client shares their connection. They also keep one of a pool that is small or
+         * unknown: that of their last call, or one that {@link #keep} offers.
+         */
+        RENEWALS
+    }
+
+    /** Work on one connection. It may run several times. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T run(Session session) throws SQLException;
+    }
+
+    /** @param isExchanged whether a {@link SpareKeeper} fills the place */
+    private record Reserved(Spare spare, Runnable release, boolean isExchanged) {}
+
+    private final Connections connections;
+    private final String database;
+    private final Use use;
+    private final Limits limits;
+    private final AtomicReference<@Nullable Reserved> reserved = new AtomicReference<>();
+
+    Lane(Connections connections, String database, Use use, Limits limits) {
+        this.connections = connections;
+        this.database = database;
+        this.use = use;
+        this.limits = limits;
+    }
+
+    /**
+     * Runs work, and repeats it as the rules say.
+     *
+     * @throws BackendUnreachableException if the database fails. The work may have taken effect. The cause is the
+     *     database's exception, for {@link Failure#of}. Other unchecked exceptions of the work are thrown as they are
+     */
+    public <T> T call(Repeats repeats, Work<T> work) {
+        try {
+            return repeats.run(attempt -> once(work));
+        } catch (CoordException e) {
+            throw e;
+        } catch (SQLException | RuntimeException e) {
+            // Connector/J sometimes wraps its exception, if a connection is cut while it reads an answer.
+            if (e instanceof RuntimeException unchecked && !(e.getCause() instanceof SQLException)) {
+                throw unchecked;
+            }
+            throw new BackendUnreachableException(database + " failed: " + Failure.reason(e), e);
+        }
+    }
+
+    /**
+     * Runs work, and throws its failure as it is. Repeats it only if its connection has refused to write, on another one.
+     *
+     * @throws NoConnectionException if the work has not begun
+     */
+    public <T> T once(Work<T> work) throws SQLException {
+        return Repeats.AFTER_READ_ONLY.run(attempt -> {
+            try (Session session = open()) {
+                return run(session, work);
+            }
+        });
+    }
+
+    static <T> T run(Session session, Work<T> work) throws SQLException {
+        try {
+            return work.run(session);
+        } catch (SQLException | RuntimeException e) {
+            session.failed(e);
+            throw e;
+        }
+    }
+
+    private Session open() throws SQLException {
+        Reserved mine = reserved.get();
+        boolean needsSpare = mine != null
+                && (!mine.isExchanged()
+                        || connections
+                                .knownPool()
+                                .filter(KnownPool::isExhausted)
+                                .isPresent());
+        Session session = connections.open(mine != null && needsSpare ? mine.spare() : null, limits);
+        keep(session);
+        return session;
+    }
+
+    /**
+     * Borrows a connection for a long use, such as listening for notifications. It never is the spare one. The caller
+     * reports failures to {@link Session#failed}, and closes the session.
+     */
+    public Session hold() throws SQLException {
+        Session session = connections.open(null, limits);
+        try {
+            session.requireMode();
+            return session;
+        } catch (SQLException | RuntimeException e) {
+            session.failed(e);
+            session.close();
+            throw e;
+        }
+    }
+
+    /** Offers the connection of a session of any lane, when that session ends. Only renewals may want it. */
+    public void keep(Session session) {
+        Reserved mine = reserved.get();
+        if (mine != null && !mine.isExchanged()) {
+            session.keepIn(mine.spare());
+        }
+    }
+
+    /** Whether work of this lane can run even if callers hold all connections of the pool. */
+    public boolean isIndependent() {
+        Reserved mine = reserved.get();
+        return connections.source() instanceof OwnSource
+                || (mine != null && mine.spare().hasConnection());
+    }
+
+    /**
+     * Starts to keep a spare connection, if the application's pool is known to be large enough. Call this after
+     * {@link SqlClient#start}. A second call does nothing.
+     */
+    public void reserve() {
+        if (connections.source() instanceof OwnSource || reserved.get() != null) {
+            return;
+        }
+        Optional<Reserved> place = connections.knownPool().flatMap(this::join).or(this::withoutKeeper);
+        if (place.isPresent() && !reserved.compareAndSet(null, place.get())) {
+            place.get().release().run();
+        }
+    }
+
+    /** Clients share a connection only if no wrapper can have prepared it for one of them, such as for a tenant. */
+    private Optional<Reserved> join(KnownPool pool) {
+        boolean isShared = use != Use.RENEWALS && pool.isExactly(connections.source());
+        return Spares.join(connections.source(), pool, isShared ? use : this, connections.threads())
+                .map(share -> new Reserved(share.spare(), share.release(), true));
+    }
+
+    private Optional<Reserved> withoutKeeper() {
+        if (use == Use.RENEWALS) {
+            Spare own = new Spare();
+            return Optional.of(new Reserved(own, own::close, false));
+        }
+        log.info(
+                "{} keeps no spare connection, because the pool is small or its size is unknown. Make sure that callers"
+                        + " who wait for Coordkit cannot hold all connections of the pool",
+                database);
+        return Optional.empty();
+    }
+
+    /** Returns the spare connection to the pool. The lane can still be used, and {@link #reserve} called again. */
+    public void release() {
+        Reserved mine = reserved.getAndSet(null);
+        if (mine != null) {
+            mine.release().run();
+        }
+    }
+}

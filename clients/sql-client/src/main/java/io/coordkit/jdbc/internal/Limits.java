@@ -1,0 +1,30 @@
+package io.coordkit.jdbc.internal;
+
+import java.time.Duration;
+
+/**
+ * How long one of Coordkit's statements may take. Shortly before this time is over, the statement is ended on the
+ * server. When it is over, the connection stops waiting for the answer. In both cases the result is unknown.
+ *
+ * @param isFirm whether the time also applies if the data source sets a longer one. A shorter one always applies
+ */
+public record Limits(Duration answer, boolean isFirm) {
+    /** For work without a deadline of its own. */
+    public static final Limits MINUTE = unlessSet(Duration.ofMinutes(1));
+
+    /** A limit that applies only if the data source sets none. */
+    public static Limits unlessSet(Duration answer) {
+        return new Limits(answer, false);
+    }
+
+    /** A limit that the data source can only shorten. */
+    public static Limits atMost(Duration answer) {
+        return new Limits(answer, true);
+    }
+
+    /** @param ofSource the data source's limit in milliseconds; 0 if it has none */
+    int millis(int ofSource) {
+        int own = Math.toIntExact(answer.toMillis());
+        return ofSource == 0 || (isFirm && own < ofSource) ? own : ofSource;
+    }
+}

@@ -1,0 +1,17 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.Failure;
+import java.sql.SQLException;
+
+/** The data source gave no connection, so no statement has run. Has the state and the code of the driver's failure. */
+public final class NoConnectionException extends SQLException {
+    private static final long serialVersionUID = 1L;
+
+    NoConnectionException(Exception failure) {
+        super(
+                Failure.reason(failure),
+                Failure.cause(failure).map(SQLException::getSQLState).orElse(null),
+                Failure.cause(failure).map(SQLException::getErrorCode).orElse(0),
+                failure);
+    }
+}

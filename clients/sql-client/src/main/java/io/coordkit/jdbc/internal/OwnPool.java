@@ -1,0 +1,51 @@
+package io.coordkit.jdbc.internal;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.StartFailure;
+import java.sql.Connection;
+import java.time.Duration;
+
+/**
+ * A connection pool of Coordkit's own. Whoever opens it closes it. A module that uses this class must depend on
+ * HikariCP, which is optional here. Thread-safe.
+ */
+public final class OwnPool extends HikariDataSource implements OwnSource {
+    private OwnPool(HikariConfig config) {
+        super(config);
+    }
+
+    /**
+     * Opens the pool with its first connection.
+     *
+     * @param name the name of the pool's threads
+     * @param wait the longest wait for a free or new connection
+     * @param database the beginning of messages
+     * @throws io.coordkit.ConfigurationException if the URL or the account is wrong; the message says what to do
+     * @throws io.coordkit.BackendUnreachableException if the database does not answer
+     */
+    public static OwnPool open(UrlSource source, String name, int size, Duration wait, String database) {
+        HikariConfig config = new HikariConfig();
+        config.setDataSource(source);
+        config.setPoolName(name);
+        config.setThreadFactory(Threads.ofOpener().factory(name + "-pool"));
+        config.setMaximumPoolSize(size);
+        config.setMinimumIdle(1);
+        config.setConnectionTimeout(wait.toMillis());
+        try {
+            return new OwnPool(config);
+        } catch (RuntimeException e) { // the pool wraps every failure of the driver
+            throw StartFailure.of(database, e);
+        }
+    }
+
+    @Override
+    public void evict(Connection connection, boolean allOthers) {
+        if (allOthers) {
+            getHikariPoolMXBean().softEvictConnections();
+        } else {
+            evictConnection(connection);
+        }
+    }
+}

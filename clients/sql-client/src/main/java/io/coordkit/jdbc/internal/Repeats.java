@@ -1,0 +1,63 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.CoordException;
+import io.coordkit.internal.Backoff;
+import io.coordkit.internal.sql.Failure;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/**
+ * When work runs again after a failure. There is a short random pause between attempts. An interrupt ends the attempts,
+ * and the thread stays interrupted. Immutable.
+ *
+ * @param time no attempt begins later than this after the first one, once there were {@code leastAttempts}
+ * @param after the failures after which the work can run again, because the database has changed nothing
+ */
+public record Repeats(Duration time, int leastAttempts, Predicate<Exception> after) {
+    public static final Repeats NEVER = new Repeats(Duration.ZERO, 1, failure -> false);
+
+    /** The second attempt has a connection that accepts writes, if there is one. */
+    static final Repeats AFTER_READ_ONLY =
+            afterFailures(Duration.ZERO, Failure.READ_ONLY::equals).atLeast(2);
+
+    private static final Backoff BACKOFF = Backoff.forContention(Duration.ofMillis(1), Duration.ofMillis(64));
+
+    /** Repeats after deadlocks, serialization failures and lock timeouts. */
+    public static Repeats afterContention(Duration time) {
+        return afterFailures(time, Failure::isContention);
+    }
+
+    /** Repeats after these failures of the database. An exception of Coordkit is final, whatever its cause. */
+    public static Repeats afterFailures(Duration time, Predicate<Failure> after) {
+        return new Repeats(time, 1, e -> !(e instanceof CoordException) && after.test(Failure.of(e)));
+    }
+
+    /** Returns these rules with a least number of attempts, for attempts that take long. */
+    public Repeats atLeast(int attempts) {
+        return new Repeats(time, attempts, after);
+    }
+
+    /** One run of the work. */
+    @FunctionalInterface
+    public interface Attempt<T> {
+        /** @param number counts from 1 */
+        T run(int number) throws SQLException;
+    }
+
+    /** Returns the result of the first attempt that succeeds, or throws the failure of the last one. */
+    public <T> T run(Attempt<T> attempt) throws SQLException {
+        long began = System.nanoTime();
+        for (int number = 1; ; number++) {
+            try {
+                return attempt.run(number);
+            } catch (SQLException | RuntimeException e) { // libraries wrap the database's exception
+                boolean inTime = number < leastAttempts || System.nanoTime() - began < time.toNanos();
+                if (!inTime || !after.test(e) || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+            BACKOFF.pause(number);
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One use of a borrowed connection. Outside of {@link #inTransaction}, each statement commits by itself. Statements and
+ * commits that run through this class have a time limit on the server; see {@link Limits}. Those that run directly on
+ * {@link #connection} only have the limit for the answer. Not thread-safe.
+ */
+public final class Session extends Statements implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Session.class);
+
+    private final Connections owner;
+    private final Borrowed borrowed;
+    private final ConnectionState state;
+    private final AtomicReference<@Nullable RunningCall> running = new AtomicReference<>();
+    private final List<Runnable> afterCommit = new ArrayList<>(0);
+    private final List<Runnable> afterRollback = new ArrayList<>(0);
+    private final List<Runnable> due = new ArrayList<>(0);
+    private Health health = Health.GOOD;
+    private @Nullable Spare keeper;
+    private boolean isInTransaction;
+    private boolean isClosed;
+
+    /** What is known about the connection, from the best to the worst. */
+    enum Health {
+        GOOD,
+        /** The connection works, but its server refuses writes. */
+        READ_ONLY,
+        /** The connection is lost, or in a state in which nobody may use it. */
+        BROKEN
+    }
+
+    Session(Connections owner, Borrowed borrowed, ConnectionState state, Dialect dialect) {
+        super(borrowed.connection(), dialect);
+        this.owner = owner;
+        this.borrowed = borrowed;
+        this.state = state;
+    }
+
+    /** Runs the work in one transaction. Commits it, or rolls it back if the work throws. */
+    public <T> T inTransaction(Call<T> work) throws SQLException {
+        return inTransaction(Setting.NONE, work);
+    }
+
+    /** As {@link #inTransaction(Call)}, with a setting that applies until the transaction has ended. */
+    public <T> T inTransaction(Setting setting, Call<T> work) throws SQLException {
+        isInTransaction = true;
+        try {
+            requireMode();
+            return with(setting, () -> commitOrRollBack(work));
+        } finally {
+            isInTransaction = false;
+        }
+    }
+
+    private <T> T commitOrRollBack(Call<T> work) throws SQLException {
+        boolean isCommitted = false;
+        try {
+            T result = work.run();
+            commit();
+            isCommitted = true;
+            return result;
+        } finally {
+            if (!isCommitted) {
+                rollback();
+            }
+        }
+    }
+
+    private void commit() throws SQLException {
+        Connection connection = connection();
+        try {
+            run(null, () -> {
+                connection.clearWarnings();
+                connection.commit();
+                return true;
+            });
+            due.addAll(afterCommit);
+        } finally {
+            afterCommit.clear();
+            afterRollback.clear(); // a commit that fails may have succeeded
+        }
+    }
+
+    /** Rolls back what the open transaction has written so far. If that fails, the connection is dropped. */
+    public void rollback() {
+        try {
+            connection().rollback();
+        } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
+            notRestored(e);
+        }
+        due.addAll(afterRollback);
+        afterCommit.clear();
+        afterRollback.clear();
+    }
+
+    /** Runs the action if the open transaction is committed, once the connection is given back. */
+    public void afterCommit(Runnable action) {
+        afterCommit.add(action);
+    }
+
+    /** Runs the action if the open transaction is rolled back, once the connection is given back. */
+    public void afterRollback(Runnable action) {
+        afterRollback.add(action);
+    }
+
+    /** Runs statements that wait at most this long for a row that another transaction has locked, in whole seconds. */
+    public <T> T waitingAtMost(Duration limit, Call<T> statements) throws SQLException {
+        requireMode();
+        return with(dialect().limitLockWait(limit), statements);
+    }
+
+    /** Switches auto-commit on outside of a transaction. A session that runs only one transaction never needs that. */
+    void requireMode() throws SQLException {
+        if (health == Health.BROKEN) {
+            throw new SQLException("The connection is lost", "08003");
+        }
+        state.setAutoCommit(!isInTransaction);
+    }
+
+    @Override
+    protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
+        requireMode();
+        RunningCall mine = new RunningCall(this, statement, state.answerLimit());
+        running.set(mine);
+        T result;
+        try {
+            result = call.run();
+        } catch (SQLException e) {
+            throw isCancelled(mine) ? mine.tooLong(e) : e;
+        } catch (RuntimeException | Error e) {
+            isCancelled(mine);
+            throw e;
+        }
+        if (isCancelled(mine)) {
+            throw mine.tooLong(null);
+        }
+        if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
+            throw new SQLTimeoutException("The commit was cancelled while it waited for a standby. It may stand");
+        }
+        return result;
+    }
+
+    /** If the call was cancelled, waits until the server has that message. It could hit a later statement otherwise. */
+    private boolean isCancelled(RunningCall mine) {
+        if (running.compareAndSet(mine, null)) {
+            return false;
+        }
+        if (!mine.awaitCancel()) {
+            health = Health.BROKEN;
+        }
+        return true;
+    }
+
+    /** If the running call is overdue, returns the task that ends it. Any thread may call this. */
+    Optional<Runnable> overrun() {
+        RunningCall call = running.get();
+        return call != null && call.isOverdue() && running.compareAndSet(call, null)
+                ? Optional.of(call::cancel)
+                : Optional.empty();
+    }
+
+    @Override
+    protected void notRestored(Exception failure) {
+        log.debug("A connection is dropped, because its state cannot be restored", failure);
+        health = Health.BROKEN;
+    }
+
+    /** Learns from a failure whether the connection can be used again. {@link SqlClient} calls this for its work. */
+    public void failed(Exception failure) {
+        Failure kind = Failure.of(failure);
+        if (kind == Failure.LOST_CONNECTION) {
+            health = Health.BROKEN;
+        } else if (kind == Failure.READ_ONLY && health == Health.GOOD) {
+            health = Health.READ_ONLY;
+        }
+    }
+
+    /** Offers the connection to this place when the session ends. */
+    void keepIn(Spare place) {
+        keeper = place;
+    }
+
+    /** Gives the connection back as it came, and then runs the actions that are due. */
+    @Override
+    public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        if (health != Health.BROKEN) {
+            try {
+                state.restore();
+            } catch (SQLException | RuntimeException e) {
+                notRestored(e);
+            }
+        }
+        owner.giveBack(this, borrowed, health, keeper);
+        for (Runnable action : due) {
+            try {
+                action.run();
+            } catch (RuntimeException e) {
+                log.error("An action after the end of a transaction failed. The transaction's outcome stands", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.StartFailure;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.sql.JdbcUrl;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way of one part of Coordkit to its database. The part calls {@link #start} once, and then runs its work in one or
+ * more {@link Lane}s.
+ *
+ * <p><b>Promised.</b> A connection may come in any state. It is borrowed on a thread of this client, so it belongs to no
+ * transaction or tenant of a caller. What its last user has left uncommitted is rolled back. It goes back as it came,
+ * or is dropped if it is bad. Statements have a time limit on the server. Tables are named with their schema.
+ *
+ * <p>Create the client on the thread that opens the part. Its threads end by themselves, so there is nothing to close
+ * except the lanes' spare connections. Thread-safe.
+ */
+public final class SqlClient {
+    private static final Logger log = LoggerFactory.getLogger(SqlClient.class);
+    private static final Repeats AT_START = Repeats.afterContention(Duration.ofSeconds(2));
+
+    private final Connections connections;
+    private final String database;
+
+    /**
+     * Does not connect yet.
+     *
+     * @param source the application's, an {@link OwnPool} or a {@link UrlSource}; this client never closes it
+     * @param database the beginning of messages, for example {@code The database of the transaction log}
+     */
+    public SqlClient(DataSource source, String database) {
+        this.connections = new Connections(source);
+        this.database = database;
+    }
+
+    /** Finds, creates or checks a part's tables. */
+    @FunctionalInterface
+    public interface Start<T> {
+        T run(Session session, Tables tables) throws SQLException;
+    }
+
+    /**
+     * Checks that the database keeps its commits, prepares the tables, and logs their qualified names.
+     *
+     * @param schema the user's setting; see {@link Tables#of}
+     * @throws io.coordkit.ConfigurationException if the database is unsuitable; the message says what to do
+     * @throws io.coordkit.BackendUnreachableException if the database does not answer
+     */
+    public <T> T start(Optional<String> schema, Start<T> start) {
+        try {
+            return AT_START.run(attempt -> {
+                try (Session session = lane(Lane.Use.STATEMENTS, Limits.MINUTE).hold()) {
+                    return start(session, schema, start);
+                }
+            });
+        } catch (SQLException e) {
+            throw StartFailure.of(database, e);
+        } catch (RuntimeException e) {
+            throw e.getCause() instanceof SQLException ? StartFailure.of(database, e) : e;
+        }
+    }
+
+    private <T> T start(Session session, Optional<String> schema, Start<T> start) throws SQLException {
+        return Lane.run(session, same -> {
+            String place = JdbcUrl.place(
+                    String.valueOf(session.connection().getMetaData().getURL()));
+            session.dialect().requireDurable(session, place);
+            Tables tables = Tables.of(session, schema);
+            T result = start.run(session, tables);
+            log.info("{} uses {} in {}", database, tables.names(), place);
+            return result;
+        });
+    }
+
+    /** Returns a new lane. It has no spare connection until {@link Lane#reserve}. */
+    public Lane lane(Lane.Use use, Limits limits) {
+        return new Lane(connections, database, use, limits);
+    }
+
+    /** Creates the part's threads. These borrow connections themselves, which saves the wake-up of another thread. */
+    public Threads threads() {
+        return connections.threads();
+    }
+
+    /** Returns an executor with at most this many of {@link #threads}. It need not be closed. */
+    public Executor executor(String name, int size) {
+        return connections.pool(name, size);
+    }
+}

@@ -1,0 +1,88 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.config.Settings;
+import io.coordkit.sql.JdbcUrl;
+import java.io.PrintWriter;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens a new connection to a JDBC URL for each use. It changes nothing in {@link DriverManager}, whose settings belong
+ * to the whole JVM. Thread-safe.
+ */
+public final class UrlSource implements OwnSource {
+    private final String url;
+    private final Properties properties = new Properties();
+
+    /**
+     * The time limits apply to servers, unless the URL or the properties set others.
+     *
+     * @param login settings for the driver in addition to the URL, usually {@code user} and {@code password}
+     * @param connect the limit for opening a connection
+     * @param answer the limit for an answer of the server
+     */
+    public UrlSource(String url, Properties login, Duration connect, Duration answer) {
+        this.url = url;
+        login.stringPropertyNames().forEach(name -> properties.setProperty(name, login.getProperty(name)));
+        JdbcUrl.limits(url, connect, answer).forEach(properties::putIfAbsent);
+    }
+
+    /** Reads the settings {@code user} and {@code password}, whose names have this prefix. */
+    public static Properties login(Settings settings, String prefix) {
+        Properties login = new Properties();
+        settings.text(prefix + "user").ifPresent(user -> login.setProperty("user", user));
+        settings.text(prefix + "password").ifPresent(password -> login.setProperty("password", password));
+        return login;
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        return DriverManager.getConnection(url, (Properties) properties.clone()); // some drivers change them
+    }
+
+    @Override
+    public Connection getConnection(String user, String password) throws SQLException {
+        throw new SQLFeatureNotSupportedException("The account of this data source is fixed");
+    }
+
+    /** Does nothing, because no connection is used twice. */
+    @Override
+    public void evict(Connection connection, boolean allOthers) {}
+
+    @Override
+    public @Nullable PrintWriter getLogWriter() {
+        return null;
+    }
+
+    @Override
+    public void setLogWriter(PrintWriter out) {}
+
+    @Override
+    public int getLoginTimeout() {
+        return 0;
+    }
+
+    @Override
+    public void setLoginTimeout(int seconds) {}
+
+    @Override
+    public Logger getParentLogger() throws SQLFeatureNotSupportedException {
+        throw new SQLFeatureNotSupportedException();
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) throws SQLException {
+        throw new SQLException("This data source wraps no other");
+    }
+
+    @Override
+    public boolean isWrapperFor(Class<?> type) {
+        return false;
+    }
+}

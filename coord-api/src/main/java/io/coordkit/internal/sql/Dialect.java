@@ -1,0 +1,198 @@
+package io.coordkit.internal.sql;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.sql.DatabaseKind;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that differs between kinds of databases. No method has a default, so the compiler names every gap of a further
+ * database. Implementations are stateless.
+ */
+public interface Dialect {
+    static Dialect of(DatabaseKind kind) {
+        return switch (kind) {
+            case MYSQL -> MySqlDialect.INSTANCE;
+            case H2 -> H2Dialect.INSTANCE;
+            case POSTGRESQL -> PostgreSqlDialect.INSTANCE;
+        };
+    }
+
+    /** Returns the dialect of the connection, or throws a {@link ConfigurationException} if there is none. */
+    static Dialect of(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        return all().filter(dialect -> dialect.products().contains(product.toLowerCase(Locale.ROOT)))
+                .findFirst()
+                .orElseThrow(() -> new ConfigurationException(
+                        "Database '" + product + "' is not supported; use PostgreSQL, MySQL, MariaDB or H2"));
+    }
+
+    static Stream<Dialect> all() {
+        return Stream.of(DatabaseKind.values()).map(Dialect::of);
+    }
+
+    // The database and its driver
+
+    /** A module with a protocol for each database chooses it by one {@code switch} on this value. */
+    DatabaseKind kind();
+
+    /** The names by which drivers call the database, in lower case. */
+    Set<String> products();
+
+    /** The unit of the time limits in this URL. Empty if the URL is of another database, or has no such limits. */
+    Optional<Duration> timeoutUnit(String jdbcUrl);
+
+    /** If this URL's database may vanish with its last connection, returns a sentence about that and the remedy. */
+    Optional<String> mayVanish(String jdbcUrl);
+
+    /**
+     * Checks that acknowledged commits survive a crash of the server. Only warns if they may be lost with its machine.
+     *
+     * @param database the name of the database in messages
+     * @throws ConfigurationException if a crash of the server can lose them
+     */
+    void requireDurable(Statements sql, String database) throws SQLException;
+
+    /** The largest value that a statement can write. */
+    SizeLimit largestValue(Statements sql) throws SQLException;
+
+    /** A limit, and what sets it, for messages. */
+    record SizeLimit(long bytes, String name) {}
+
+    /** How long this connection waits for a locked row. Empty if the database's default is short anyway. */
+    Optional<LockWait> lockWait(Statements sql) throws SQLException;
+
+    /**
+     * The limit for the wait for a locked row.
+     *
+     * @param seconds 0 if there is no limit
+     * @param remedy the parameter of the URL that sets a short limit
+     */
+    record LockWait(int seconds, String remedy) {}
+
+    /** Whether a rollback can damage a row for which another transaction waits. */
+    boolean damagesAwaitedRows();
+
+    /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
+    void endAbandonedTransaction(Connection connection) throws SQLException;
+
+    // Failures and time limits
+
+    /** Returns the meaning of this database's own codes. Empty for all other failures, also of other databases. */
+    Optional<Failure> classify(SQLException failure);
+
+    /** Whether this failure of this database has rolled back the whole transaction, and not only its statement. */
+    boolean hasRolledBack(SQLException failure, Statements sql);
+
+    /**
+     * Ends what the connection is running on the server. Called on another thread, and may block.
+     *
+     * @param statement null during a commit
+     */
+    void cancel(Connection connection, @Nullable Statement statement) throws SQLException;
+
+    /** Whether a commit that reported success has really been confirmed. Its warnings may say otherwise. */
+    boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) throws SQLException;
+
+    /** Limits the wait for a locked row, in whole seconds. */
+    Setting limitLockWait(Duration limit);
+
+    /** Makes the server roll back a transaction that sends no statement for that long, in whole seconds. */
+    Setting limitSilence(Duration limit);
+
+    // Statements
+
+    /** An expression for the current time by the database's clock, in milliseconds since 1970 UTC. */
+    String nowMillis();
+
+    /** As {@link #nowMillis}, for a transaction whose earlier statements may have read the clock. */
+    String nowMillisAfterWork();
+
+    /** The end of a locking query that skips locked rows. Empty if the database cannot do that. */
+    String skipLocked();
+
+    /**
+     * The end of a query that returns only when its rows would survive a failover. Empty if the database never shows
+     * rows earlier.
+     */
+    String onceReplicated();
+
+    /**
+     * The end of an {@code INSERT} that changes the existing row if the key exists. Empty if the database has none. The
+     * transaction must then be able to continue after a duplicate key.
+     *
+     * @param change an assignment, in which columns are named with their table but without its schema
+     */
+    Optional<String> orUpdate(List<String> key, String change);
+
+    /** The JDBC type for a text that is compared with a column of any type. */
+    int openType();
+
+    /** Deletes at most {@code limit} of these rows by their keys, and delays no work on other rows. */
+    int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException;
+
+    /** The statement for {@link DatabaseKind#deleteSome}, which knows no key. */
+    String deleteSomeWithoutKey(String table, String condition);
+
+    // Tables
+
+    /** Returns the name in quotes, so that it can contain any character. */
+    String quote(String name);
+
+    /** The schemas in which this connection looks for a table, in order. It creates tables in the first one. */
+    List<String> searchPath(Statements sql) throws SQLException;
+
+    /** Each column's definition, such as {@code bigint NOT NULL}, by its name in lower case. Empty without a table. */
+    Map<String, String> columns(Statements sql, Table table) throws SQLException;
+
+    /** One entry for each column of each unique key. The name of the primary key begins with {@code PRIMARY}. */
+    List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException;
+
+    /** A column of a key. Its name has a remark if the key covers only a part of the column. */
+    record KeyColumn(String key, String column) {}
+
+    boolean isView(Statements sql, Table table) throws SQLException;
+
+    /** Returns a way in which the table is stored that could lose rows. */
+    Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) throws SQLException;
+
+    /** A fault, and the change that corrects it, without {@code ALTER TABLE}. */
+    record UnsafeStorage(String fault, String change) {}
+
+    /** Runs statements that create tables or indexes unless they exist. Other processes may run the same ones. */
+    void define(Statements sql, List<String> statements) throws SQLException;
+
+    /** Whether a table that another connection is creating can be seen before its keys exist. */
+    boolean showsUnfinishedTables();
+
+    /** The definition of a table whose only column numbers its rows, as it follows the table's name. */
+    String numberedRows(String column);
+
+    /** The statements that make these changes, for messages. The three methods below return such changes. */
+    String alterTable(String table, List<String> changes);
+
+    String alterColumn(String column, String definition);
+
+    /** Adds columns, each given as a name with its definition. */
+    String addColumns(List<String> columns);
+
+    /** Drops the primary key that has this name in {@link #uniqueKeys}. */
+    String dropPrimaryKey(String key);
+
+    /**
+     * Runs an {@code ALTER TABLE} that adds columns, in one atomic step. Waits at most 1 s for other transactions.
+     *
+     * @throws SQLException also if the database cannot do that safely; the message then says what to do
+     */
+    void alterInPlace(Statements sql, String alter) throws SQLException;
+}

@@ -1,0 +1,293 @@
+package io.coordkit.internal.sql;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.sql.DatabaseKind;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** H2 2.x. Its own names are written in upper case, because {@code DATABASE_TO_UPPER=false} accepts nothing else. */
+enum H2Dialect implements Dialect {
+    INSTANCE;
+
+    private static final String OF_TABLE = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME IN (?, ?)";
+    private static final int DEADLOCK = 40001;
+
+    @Override
+    public DatabaseKind kind() {
+        return DatabaseKind.H2;
+    }
+
+    @Override
+    public Set<String> products() {
+        return Set.of("h2");
+    }
+
+    @Override
+    public Optional<Duration> timeoutUnit(String jdbcUrl) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> mayVanish(String jdbcUrl) {
+        return jdbcUrl.startsWith("jdbc:h2:mem:")
+                ? Optional.of("This H2 database exists only in memory, and H2 deletes it when its last connection is"
+                        + " closed. Ids would then repeat. Add ;DB_CLOSE_DELAY=-1 to the URL")
+                : Optional.empty();
+    }
+
+    @Override
+    public void requireDurable(Statements sql, String database) throws SQLException {
+        String delay = sql.first(
+                        row -> row.getString(1),
+                        "SELECT SETTING_VALUE FROM INFORMATION_SCHEMA.SETTINGS WHERE SETTING_NAME = 'WRITE_DELAY'")
+                .orElse("not reported");
+        if (!delay.equals("0")) {
+            throw new ConfigurationException("H2 database " + database + " would lose acknowledged commits when its"
+                    + " process is killed: WRITE_DELAY is " + delay + "; add ;WRITE_DELAY=0 to the URL");
+        }
+    }
+
+    @Override
+    public SizeLimit largestValue(Statements sql) {
+        return new SizeLimit(Long.MAX_VALUE, "none");
+    }
+
+    @Override
+    public Optional<LockWait> lockWait(Statements sql) {
+        return Optional.empty();
+    }
+
+    /**
+     * The row and its indexes then differ, and every later update of the row fails. This was seen with H2 2.4.240 and
+     * 2.5.252, for databases in a file.
+     */
+    @Override
+    public boolean damagesAwaitedRows() {
+        return true;
+    }
+
+    @Override
+    public void endAbandonedTransaction(Connection connection) throws SQLException {
+        connection.rollback();
+    }
+
+    @Override
+    public Optional<Failure> classify(SQLException failure) {
+        return switch (failure.getErrorCode()) {
+            case 90131 -> Optional.of(Failure.CONFLICT);
+            // In rare cases, H2 2.4 reports a deadlock as a general error: a transaction is not in the expected state.
+            case 50000 ->
+                String.valueOf(failure.getMessage()).contains("/103]")
+                        ? Optional.of(Failure.CONFLICT)
+                        : Optional.empty();
+            case 50200 -> Optional.of(Failure.LOCK_TIMEOUT);
+            case 90067, 90098, 90121 -> Optional.of(Failure.LOST_CONNECTION);
+            case 90097 -> Optional.of(Failure.READ_ONLY);
+            case 90096 -> Optional.of(Failure.NO_RIGHT);
+            case 90146, 90149 -> Optional.of(Failure.NO_DATABASE);
+            // The URL is malformed, has an unknown or repeated setting, or has a path that is relative or not a file.
+            case 90011, 90046, 90066, 90113, 90138 -> Optional.of(Failure.BAD_URL);
+            default -> Optional.empty();
+        };
+    }
+
+    @Override
+    public boolean hasRolledBack(SQLException failure, Statements sql) {
+        return failure.getErrorCode() == DEADLOCK;
+    }
+
+    @Override
+    public void cancel(Connection connection, @Nullable Statement statement) throws SQLException {
+        if (statement != null) {
+            statement.cancel();
+        }
+    }
+
+    @Override
+    public boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) {
+        return true;
+    }
+
+    /** H2 waits 2 s, unless the URL sets another time. */
+    @Override
+    public Setting limitLockWait(Duration limit) {
+        return Setting.NONE;
+    }
+
+    /** An embedded database has no connections from other machines, which could block it. */
+    @Override
+    public Setting limitSilence(Duration limit) {
+        return Setting.NONE;
+    }
+
+    @Override
+    public String nowMillis() {
+        return "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP(3)) * 1000 AS BIGINT)";
+    }
+
+    /** CURRENT_TIMESTAMP stands still from its first use until the transaction ends. */
+    @Override
+    public String nowMillisAfterWork() {
+        return "(SELECT CAST(FLOOR(EXTRACT(EPOCH FROM EXECUTING_STATEMENT_START) * 1000) AS BIGINT)"
+                + " FROM INFORMATION_SCHEMA.SESSIONS WHERE SESSION_ID = SESSION_ID())";
+    }
+
+    /** H2 supports this only since 2.2.220. */
+    @Override
+    public String skipLocked() {
+        return "";
+    }
+
+    @Override
+    public String onceReplicated() {
+        return "";
+    }
+
+    @Override
+    public Optional<String> orUpdate(List<String> key, String change) {
+        return Optional.empty();
+    }
+
+    @Override
+    public int openType() {
+        return Types.VARCHAR;
+    }
+
+    /** H2 locks no gaps, and checks the condition again for each row that it has locked. */
+    @Override
+    public int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException {
+        return sql.update(
+                "DELETE FROM " + rows.table() + " WHERE " + rows.condition() + " FETCH FIRST " + limit + " ROWS ONLY",
+                rows.arguments());
+    }
+
+    @Override
+    public String deleteSomeWithoutKey(String table, String condition) {
+        return "DELETE FROM " + table + " WHERE " + condition + " LIMIT :limit";
+    }
+
+    @Override
+    public String quote(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    @Override
+    public List<String> searchPath(Statements sql) throws SQLException {
+        return sql.list(row -> row.getString(1), "SELECT CURRENT_SCHEMA");
+    }
+
+    /** A query of the information schema would take many times as long, because it lists the columns of all tables. */
+    @Override
+    public Map<String, String> columns(Statements sql, Table table) throws SQLException {
+        List<Map.Entry<String, String>> columns = new ArrayList<>();
+        for (String name : spellings(table)) {
+            // The name is a pattern, in which "_" stands for any character.
+            try (ResultSet rows = sql.connection().getMetaData().getColumns(null, null, name, null)) {
+                while (rows.next()) {
+                    if (rows.getString("TABLE_SCHEM").equals(table.schema())
+                            && rows.getString("TABLE_NAME").equals(name)) {
+                        columns.add(Map.entry(rows.getString("COLUMN_NAME"), definition(rows)));
+                    }
+                }
+            }
+        }
+        return ColumnType.byName(columns);
+    }
+
+    private static String definition(ResultSet column) throws SQLException {
+        String type = column.getString("TYPE_NAME");
+        String size = switch (type) {
+            case "CHARACTER", "CHARACTER VARYING", "VARCHAR_IGNORECASE", "BINARY", "BINARY VARYING" ->
+                "(" + column.getLong("COLUMN_SIZE") + ")";
+            case "NUMERIC", "DECIMAL" ->
+                "(" + column.getLong("COLUMN_SIZE") + ", " + column.getLong("DECIMAL_DIGITS") + ")";
+            default -> "";
+        };
+        return type + size + ("NO".equals(column.getString("IS_NULLABLE")) ? " NOT NULL" : "");
+    }
+
+    @Override
+    public List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException {
+        return sql.list(
+                row -> new KeyColumn(row.getString(1), row.getString(2)),
+                "SELECT INDEX_NAME, COLUMN_NAME FROM INFORMATION_SCHEMA.INDEX_COLUMNS" + OF_TABLE + " AND IS_UNIQUE",
+                table.schema(),
+                spellings(table));
+    }
+
+    @Override
+    public boolean isView(Statements sql, Table table) throws SQLException {
+        String query = "SELECT 1 FROM INFORMATION_SCHEMA.VIEWS" + OF_TABLE;
+        return sql.first(row -> true, query, table.schema(), spellings(table)).isPresent();
+    }
+
+    /** H2's LOWER is no help: it depends on the JVM's locale, and in Turkish it changes the letter I in another way. */
+    private static List<String> spellings(Table table) {
+        return List.of(table.name(), table.name().toUpperCase(Locale.ROOT));
+    }
+
+    @Override
+    public Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void define(Statements sql, List<String> statements) throws SQLException {
+        for (String statement : statements) {
+            sql.execute(statement);
+        }
+    }
+
+    @Override
+    public boolean showsUnfinishedTables() {
+        return true;
+    }
+
+    @Override
+    public String numberedRows(String column) {
+        return "(" + column + " BIGINT NOT NULL GENERATED BY DEFAULT AS IDENTITY PRIMARY KEY)";
+    }
+
+    @Override
+    public String alterTable(String table, List<String> changes) {
+        return changes.stream()
+                .map(change -> "ALTER TABLE " + table + " " + change)
+                .collect(Collectors.joining("; "));
+    }
+
+    @Override
+    public String alterColumn(String column, String definition) {
+        return "ALTER COLUMN " + column + " " + definition;
+    }
+
+    @Override
+    public String addColumns(List<String> columns) {
+        return "ADD COLUMN (" + String.join(", ", columns) + ")";
+    }
+
+    @Override
+    public String dropPrimaryKey(String key) {
+        return "DROP PRIMARY KEY";
+    }
+
+    /** H2 copies the table, drops it, and renames the copy. After a crash in between, the table would be missing. */
+    @Override
+    public void alterInPlace(Statements sql, String alter) throws SQLException {
+        throw new SQLFeatureNotSupportedException("H2 could lose the table if it crashed meanwhile. First stop all"
+                + " processes that use the database, and back it up");
+    }
+}

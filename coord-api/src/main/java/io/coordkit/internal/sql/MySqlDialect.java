@@ -1,0 +1,372 @@
+package io.coordkit.internal.sql;
+
+import io.coordkit.sql.DatabaseKind;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * MySQL 8 or later, and MariaDB 10.6 or later, with the storage engine InnoDB. {@link io.coordkit.sql.CommitDurability}
+ * explains the settings for durable commits.
+ */
+enum MySqlDialect implements Dialect {
+    INSTANCE;
+
+    private static final Logger log = LoggerFactory.getLogger(MySqlDialect.class);
+    private static final String FLUSH = "innodb_flush_log_at_trx_commit";
+    private static final String PACKET = "max_allowed_packet";
+    private static final String OF_TABLE = " WHERE table_schema = ? AND table_name IN (?, ?)";
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
+    private static final int LOCK_TABLE_FULL = 1206;
+    private static final int DEADLOCK = 1213;
+    private static final int RECORD_CHANGED = 1020;
+
+    @Override
+    public DatabaseKind kind() {
+        return DatabaseKind.MYSQL;
+    }
+
+    @Override
+    public Set<String> products() {
+        return Set.of("mysql", "mariadb");
+    }
+
+    @Override
+    public Optional<Duration> timeoutUnit(String jdbcUrl) {
+        return jdbcUrl.startsWith("jdbc:mysql:") || jdbcUrl.startsWith("jdbc:mariadb:")
+                ? Optional.of(Duration.ofMillis(1))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> mayVanish(String jdbcUrl) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void requireDurable(Statements sql, String database) throws SQLException {
+        Map<String, String> settings = durabilitySettings(sql);
+        String remedy = durabilityRemedy(settings);
+        if (!remedy.isEmpty()) {
+            log.warn(
+                    "Database {} may lose acknowledged commits when its machine fails, and with them transaction"
+                            + " decisions or ids. Its settings are {}. Run {} and set the same in the server's"
+                            + " configuration file",
+                    database,
+                    settings,
+                    remedy);
+        }
+    }
+
+    /** Settings that this version of the server does not have are missing. */
+    static Map<String, String> durabilitySettings(Statements sql) throws SQLException {
+        Map<String, String> settings = new TreeMap<>();
+        sql.list(
+                        row -> Map.entry(row.getString(1), String.valueOf(row.getString(2))),
+                        "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'sync_binlog',"
+                                + " 'binlog_storage_engine', '" + FLUSH + "')")
+                .forEach(each -> settings.put(each.getKey().toLowerCase(Locale.ROOT), each.getValue()));
+        return settings;
+    }
+
+    /** Returns the statements that make commits durable; empty if they are durable already. */
+    static String durabilityRemedy(Map<String, String> settings) {
+        String flush = settings.getOrDefault(FLUSH, "1");
+        if (flush.equals("3")) {
+            return "";
+        }
+        boolean binaryLogIsApart = "ON".equalsIgnoreCase(settings.get("log_bin"))
+                && !"innodb".equalsIgnoreCase(settings.get("binlog_storage_engine"));
+        return Stream.of(
+                        flush.equals("1") ? "" : "SET GLOBAL " + FLUSH + " = 1",
+                        binaryLogIsApart && !"1".equals(settings.get("sync_binlog"))
+                                ? "SET GLOBAL sync_binlog = 1"
+                                : "")
+                .filter(statement -> !statement.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    @Override
+    public SizeLimit largestValue(Statements sql) throws SQLException {
+        return sql.one(row -> new SizeLimit(row.getLong(1), PACKET + " of the database"), "SELECT @@" + PACKET);
+    }
+
+    @Override
+    public Optional<LockWait> lockWait(Statements sql) throws SQLException {
+        return sql.first(
+                row -> new LockWait(row.getInt(1), "sessionVariables=innodb_lock_wait_timeout=3"),
+                "SELECT @@innodb_lock_wait_timeout");
+    }
+
+    @Override
+    public boolean damagesAwaitedRows() {
+        return false;
+    }
+
+    @Override
+    public void endAbandonedTransaction(Connection connection) throws SQLException {
+        connection.rollback();
+    }
+
+    @Override
+    public Optional<Failure> classify(SQLException failure) {
+        return switch (failure.getErrorCode()) {
+            case DEADLOCK, RECORD_CHANGED -> Optional.of(Failure.CONFLICT);
+            case LOCK_WAIT_TIMEOUT -> Optional.of(Failure.LOCK_TIMEOUT);
+            case 1062 -> Optional.of(Failure.DUPLICATE_KEY);
+            case 1290, 1792, 1836 -> Optional.of(Failure.READ_ONLY);
+            case 1118, 1153, 1406 -> Optional.of(Failure.TOO_LARGE); // the row, the packet, or one value
+            case 1366 -> Optional.of(Failure.UNSTORABLE_TEXT);
+            case 1044, 1142, 1143, 1227 -> Optional.of(Failure.NO_RIGHT);
+            // The client's host is not allowed, the password is missing or expired, or the account is locked.
+            case 1130, 1698, 1820, 1862, 3118, 4151 -> Optional.of(Failure.BAD_LOGIN);
+            case 1049 -> Optional.of(Failure.NO_DATABASE);
+            case 1203, 1226 -> Optional.of(Failure.OTHER); // too many connections, with the state of a bad statement
+            default -> ofDriver(String.valueOf(failure.getSQLState()), String.valueOf(failure.getMessage()));
+        };
+    }
+
+    /** The drivers' own failures have no codes. */
+    private static Optional<Failure> ofDriver(String state, String message) {
+        if (message.contains(PACKET)) {
+            return Optional.of(Failure.TOO_LARGE);
+        }
+        return switch (state) {
+            case "25S03" -> Optional.of(Failure.LOST_CONNECTION); // MariaDB's driver has replaced the connection
+            case "01S00" -> Optional.of(Failure.BAD_URL);
+            case "S1009" -> message.contains("read-only") ? Optional.of(Failure.READ_ONLY) : Optional.empty();
+            default -> Optional.empty();
+        };
+    }
+
+    @Override
+    public boolean hasRolledBack(SQLException failure, Statements sql) {
+        return switch (failure.getErrorCode()) {
+            case DEADLOCK, LOCK_TABLE_FULL, RECORD_CHANGED -> true;
+            case LOCK_WAIT_TIMEOUT -> rollsBackOnTimeout(sql);
+            default -> false;
+        };
+    }
+
+    private static boolean rollsBackOnTimeout(Statements sql) {
+        try {
+            return sql.one(row -> row.getBoolean(1), "SELECT @@innodb_rollback_on_timeout");
+        } catch (SQLException e) {
+            return true; // the connection is broken
+        }
+    }
+
+    /** The server limits the wait of a commit for its replica itself. */
+    @Override
+    public void cancel(Connection connection, @Nullable Statement statement) throws SQLException {
+        if (statement != null) {
+            statement.cancel();
+        }
+    }
+
+    @Override
+    public boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) {
+        return true;
+    }
+
+    @Override
+    public Setting limitLockWait(Duration limit) {
+        return session("innodb_lock_wait_timeout", limit);
+    }
+
+    @Override
+    public Setting limitSilence(Duration limit) {
+        return session("wait_timeout", limit);
+    }
+
+    private static Setting session(String name, Duration value) {
+        String earlier = "@coordkit_" + name;
+        return new Setting(
+                "SET " + earlier + " = @@SESSION." + name + ", SESSION " + name + " = " + value.toSeconds(),
+                "SET SESSION " + name + " = " + earlier);
+    }
+
+    /** UNIX_TIMESTAMP(NOW(3)) would depend on the session's time zone, where one hour occurs twice each autumn. */
+    @Override
+    public String nowMillis() {
+        return "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+    }
+
+    @Override
+    public String nowMillisAfterWork() {
+        return nowMillis();
+    }
+
+    @Override
+    public String skipLocked() {
+        return " SKIP LOCKED";
+    }
+
+    @Override
+    public String onceReplicated() {
+        return "";
+    }
+
+    /** INSERT IGNORE would take a shared lock on an existing row, so two calls that then write it would deadlock. */
+    @Override
+    public Optional<String> orUpdate(List<String> key, String change) {
+        return Optional.of(" ON DUPLICATE KEY UPDATE " + change);
+    }
+
+    @Override
+    public int openType() {
+        return Types.VARCHAR;
+    }
+
+    /**
+     * A {@code DELETE} locks each row that it looks at, and the gap before that row. If it meets a locked row, it waits
+     * and keeps all these locks. Then nobody can insert into these gaps. So the keys are first read without a lock.
+     */
+    @Override
+    public int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException {
+        List<List<Object>> keys = sql.list(
+                row -> values(row, rows.key()),
+                "SELECT " + String.join(", ", rows.key()) + " FROM " + rows.table() + " WHERE " + rows.condition()
+                        + " LIMIT " + limit,
+                rows.arguments());
+        String oneRow = "(" + String.join(" = ? AND ", rows.key()) + " = ?)";
+        int deleted = 0;
+        for (int from = 0; from < keys.size(); from += OldRows.AT_ONCE) {
+            List<List<Object>> some = keys.subList(from, Math.min(keys.size(), from + OldRows.AT_ONCE));
+            // Without the hint, the database reads the whole table if these are many of its rows.
+            deleted += sql.update(
+                    "DELETE " + rows.table() + " FROM " + rows.table() + " FORCE INDEX (PRIMARY) WHERE ("
+                            + String.join(" OR ", Collections.nCopies(some.size(), oneRow)) + ") AND ("
+                            + rows.condition() + ")",
+                    some.stream().flatMap(List::stream).toList(),
+                    rows.arguments());
+        }
+        return deleted;
+    }
+
+    private static List<Object> values(ResultSet row, List<String> columns) throws SQLException {
+        List<Object> values = new ArrayList<>();
+        for (String column : columns) {
+            values.add(row.getObject(column));
+        }
+        return values;
+    }
+
+    @Override
+    public String deleteSomeWithoutKey(String table, String condition) {
+        return "DELETE FROM " + table + " WHERE " + condition + " LIMIT :limit";
+    }
+
+    @Override
+    public String quote(String name) {
+        return '`' + name.replace("`", "``") + '`';
+    }
+
+    @Override
+    public List<String> searchPath(Statements sql) throws SQLException {
+        return sql.list(row -> row.getString(1), "SELECT DATABASE() FROM DUAL WHERE DATABASE() IS NOT NULL");
+    }
+
+    @Override
+    public Map<String, String> columns(Statements sql, Table table) throws SQLException {
+        return ColumnType.byName(sql.list(
+                row -> Map.entry(
+                        row.getString(1),
+                        row.getString(2)
+                                + (row.getString(3) == null ? "" : " COLLATE " + row.getString(3))
+                                + ("NO".equals(row.getString(4)) ? " NOT NULL" : "")),
+                "SELECT column_name, column_type, collation_name, is_nullable FROM information_schema.columns"
+                        + OF_TABLE + " ORDER BY ordinal_position",
+                names(table)));
+    }
+
+    /** A key may cover only the beginning of a text. It then refuses different texts that begin alike. */
+    @Override
+    public List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException {
+        return sql.list(
+                row -> new KeyColumn(row.getString(1), row.getString(2) + (row.getBoolean(3) ? "(beginning)" : "")),
+                "SELECT index_name, column_name, sub_part IS NOT NULL FROM information_schema.statistics" + OF_TABLE
+                        + " AND non_unique = 0",
+                names(table));
+    }
+
+    @Override
+    public boolean isView(Statements sql, Table table) throws SQLException {
+        return sql.first(row -> true, "SELECT 1 FROM information_schema.views" + OF_TABLE, names(table))
+                .isPresent();
+    }
+
+    @Override
+    public Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) throws SQLException {
+        return sql.first(
+                row -> new UnsafeStorage(
+                        "its storage engine " + row.getString(1) + " has no transactions", "ENGINE = InnoDB"),
+                "SELECT engine FROM information_schema.tables" + OF_TABLE
+                        + " AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions <> 'YES')",
+                names(table));
+    }
+
+    private static List<String> names(Table table) {
+        return List.of(table.schema(), table.name(), table.name().toUpperCase(Locale.ROOT));
+    }
+
+    @Override
+    public void define(Statements sql, List<String> statements) throws SQLException {
+        for (String statement : statements) {
+            sql.execute(statement);
+        }
+    }
+
+    @Override
+    public boolean showsUnfinishedTables() {
+        return false;
+    }
+
+    @Override
+    public String numberedRows(String column) {
+        return "(" + column + " BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY) ENGINE = InnoDB";
+    }
+
+    @Override
+    public String alterTable(String table, List<String> changes) {
+        return "ALTER TABLE " + table + " " + String.join(", ", changes);
+    }
+
+    @Override
+    public String alterColumn(String column, String definition) {
+        return "MODIFY " + column + " " + definition;
+    }
+
+    @Override
+    public String addColumns(List<String> columns) {
+        return "ADD COLUMN " + String.join(", ADD COLUMN ", columns);
+    }
+
+    @Override
+    public String dropPrimaryKey(String key) {
+        return "DROP PRIMARY KEY";
+    }
+
+    @Override
+    public void alterInPlace(Statements sql, String alter) throws SQLException {
+        sql.with(
+                session("lock_wait_timeout", Duration.ofSeconds(1)), () -> sql.update(alter + ", ALGORITHM = INSTANT"));
+    }
+}

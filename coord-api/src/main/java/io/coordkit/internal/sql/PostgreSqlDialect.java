@@ -1,0 +1,346 @@
+package io.coordkit.internal.sql;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.sql.DatabaseKind;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** PostgreSQL 13 or later. Source: "Write Ahead Log" and "PostgreSQL Error Codes" in its manual. */
+enum PostgreSqlDialect implements Dialect {
+    INSTANCE;
+
+    private static final Logger log = LoggerFactory.getLogger(PostgreSqlDialect.class);
+    private static final Pattern DEFAULT = Pattern.compile(" DEFAULT (\\S+)");
+    private static final String NOT_NULL = " NOT NULL";
+
+    @Override
+    public DatabaseKind kind() {
+        return DatabaseKind.POSTGRESQL;
+    }
+
+    @Override
+    public Set<String> products() {
+        return Set.of("postgresql");
+    }
+
+    @Override
+    public Optional<Duration> timeoutUnit(String jdbcUrl) {
+        return jdbcUrl.startsWith("jdbc:postgresql:") ? Optional.of(Duration.ofSeconds(1)) : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> mayVanish(String jdbcUrl) {
+        return Optional.empty();
+    }
+
+    /** Reads the settings in the session itself, because the account and the URL can override those of the server. */
+    @Override
+    public void requireDurable(Statements sql, String database) throws SQLException {
+        record Risks(boolean crash, boolean machine, boolean failover) {}
+        Risks risks = sql.one(
+                row -> new Risks(row.getBoolean(1), row.getBoolean(2), row.getBoolean(3)),
+                "SELECT current_setting('synchronous_commit') = 'off', current_setting('fsync') = 'off'"
+                        + " OR current_setting('full_page_writes') = 'off', EXISTS (SELECT 1 FROM pg_stat_replication)"
+                        + " AND (current_setting('synchronous_standby_names') = ''"
+                        + " OR current_setting('synchronous_commit') = 'local')");
+        if (risks.crash()) {
+            throw new ConfigurationException("PostgreSQL database " + database + " would lose acknowledged commits"
+                    + " when its server crashes: synchronous_commit is off. Switch it on for this account: ALTER"
+                    + " ROLE ... SET synchronous_commit = on");
+        }
+        if (risks.machine()) {
+            log.warn(
+                    "Database {} may lose acknowledged commits when its machine fails, and with them locks,"
+                            + " transaction decisions or ids. Run ALTER SYSTEM SET fsync = on; ALTER SYSTEM SET"
+                            + " full_page_writes = on; SELECT pg_reload_conf()",
+                    database);
+        }
+        if (risks.failover()) {
+            log.warn(
+                    "Database {} does not wait for its standby servers. A failover may lose acknowledged commits,"
+                            + " and with them locks, transaction decisions or ids. Set synchronous_standby_names",
+                    database);
+        }
+    }
+
+    /** A row has up to 1 GiB. 1 MiB of that is left for its other columns. */
+    @Override
+    public SizeLimit largestValue(Statements sql) {
+        return new SizeLimit((1L << 30) - (1L << 20), "a row in PostgreSQL");
+    }
+
+    @Override
+    public Optional<LockWait> lockWait(Statements sql) throws SQLException {
+        return sql.first(
+                row -> new LockWait(row.getInt(1), "options=-c%20lock_timeout=3s"),
+                "SELECT CAST(CEIL(EXTRACT(EPOCH FROM CAST(current_setting('lock_timeout') AS INTERVAL))) AS INT)");
+    }
+
+    @Override
+    public boolean damagesAwaitedRows() {
+        return false;
+    }
+
+    /**
+     * A rollback also undoes {@code SET}. HikariCP sets the schema of a new connection in a transaction that it leaves
+     * open. So a transaction that has written nothing is committed, and the application keeps its schema.
+     */
+    @Override
+    public void endAbandonedTransaction(Connection connection) throws SQLException {
+        if (isInTransaction(connection) && hasWrittenNothing(connection)) {
+            connection.commit();
+        } else {
+            connection.rollback();
+        }
+    }
+
+    /** JDBC forbids this call during a transaction. It changes nothing, and takes no round trip. */
+    private static boolean isInTransaction(Connection connection) {
+        try {
+            connection.setReadOnly(connection.isReadOnly());
+            return false;
+        } catch (SQLException e) {
+            return true;
+        }
+    }
+
+    private boolean hasWrittenNothing(Connection connection) {
+        try {
+            return new Statements(connection, this)
+                    .one(row -> row.getBoolean(1), "SELECT pg_current_xact_id_if_assigned() IS NULL");
+        } catch (SQLException e) {
+            return false; // a statement of the transaction has failed
+        }
+    }
+
+    @Override
+    public Optional<Failure> classify(SQLException failure) {
+        String state = String.valueOf(failure.getSQLState());
+        return switch (state) {
+            case "40P01" -> Optional.of(Failure.CONFLICT);
+            case "55P03" -> Optional.of(Failure.LOCK_TIMEOUT);
+            case "42501" -> Optional.of(Failure.NO_RIGHT);
+            case "22P05" -> Optional.of(Failure.UNSTORABLE_TEXT);
+            case "25P03" -> Optional.of(Failure.LOST_CONNECTION); // the transaction was silent for too long
+            default -> state.startsWith("57P") ? Optional.of(Failure.LOST_CONNECTION) : Optional.empty();
+        };
+    }
+
+    /** Every failure aborts the transaction, but the failure does not show whether a savepoint can repair it. */
+    @Override
+    public boolean hasRolledBack(SQLException failure, Statements sql) {
+        return false;
+    }
+
+    /** JDBC can cancel only a statement. The driver's own method also ends a commit that waits for a standby. */
+    @Override
+    public void cancel(Connection connection, @Nullable Statement statement) throws SQLException {
+        Optional<DriverTypes.Unwrapped> driver = DriverTypes.unwrap(connection, "org.postgresql.PGConnection");
+        if (driver.isPresent()) {
+            try {
+                driver.get().call("cancelQuery");
+            } catch (ReflectiveOperationException e) {
+                throw new SQLException("The driver did not cancel the statement", e);
+            }
+        } else if (statement != null) {
+            statement.cancel();
+        }
+    }
+
+    /** A commit that is cancelled while it waits for a standby reports success, with a warning. */
+    @Override
+    public boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) throws SQLException {
+        for (SQLWarning each = warnings.run(); each != null; each = each.getNextWarning()) {
+            if (String.valueOf(each.getMessage()).contains("wait for synchronous replication")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public Setting limitLockWait(Duration limit) {
+        return local("lock_timeout", limit);
+    }
+
+    @Override
+    public Setting limitSilence(Duration limit) {
+        return local("idle_in_transaction_session_timeout", limit);
+    }
+
+    /** Unlike {@code SET LOCAL}, this also works for a statement that follows in the same round trip. */
+    private static Setting local(String name, Duration value) {
+        return new Setting("SELECT set_config('" + name + "', '" + value.toMillis() + "', TRUE)", "");
+    }
+
+    /** NOW() would return the time at which the transaction began. */
+    @Override
+    public String nowMillis() {
+        return "CAST(FLOOR(EXTRACT(EPOCH FROM statement_timestamp()) * 1000) AS BIGINT)";
+    }
+
+    @Override
+    public String nowMillisAfterWork() {
+        return nowMillis();
+    }
+
+    @Override
+    public String skipLocked() {
+        return " SKIP LOCKED";
+    }
+
+    /**
+     * A cancelled commit can be seen before the standby has it. A row lock is a write, so the query's own commit waits
+     * for the standby. This weakest lock does not conflict with updates.
+     */
+    @Override
+    public String onceReplicated() {
+        return " FOR KEY SHARE";
+    }
+
+    @Override
+    public Optional<String> orUpdate(List<String> key, String change) {
+        return Optional.of(" ON CONFLICT (" + String.join(", ", key) + ") DO UPDATE SET " + change);
+    }
+
+    /** PostgreSQL refuses to compare a text with a number, unless the type is left open. */
+    @Override
+    public int openType() {
+        return Types.OTHER;
+    }
+
+    @Override
+    public int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException {
+        String key = String.join(", ", rows.key());
+        String delete = deleteBy(key, rows.table().qualified(), rows.condition(), Integer.toString(limit));
+        return sql.update(delete + " AND (" + rows.condition() + ")", rows.arguments(), rows.arguments());
+    }
+
+    /** The same {@code ctid} occurs in each partition of a table. */
+    @Override
+    public String deleteSomeWithoutKey(String table, String condition) {
+        return deleteBy("tableoid, ctid", table, condition, ":limit");
+    }
+
+    /** Without {@code MATERIALIZED}, the query could run several times and exceed its limit. */
+    private static String deleteBy(String key, String table, String condition, String limit) {
+        return "WITH chosen AS MATERIALIZED (SELECT " + key + " FROM " + table + " WHERE " + condition + " LIMIT "
+                + limit + " FOR UPDATE SKIP LOCKED) DELETE FROM " + table + " WHERE (" + key
+                + ") IN (SELECT * FROM chosen)";
+    }
+
+    @Override
+    public String quote(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    @Override
+    public List<String> searchPath(Statements sql) throws SQLException {
+        return sql.list(
+                row -> row.getString(1),
+                "SELECT name FROM unnest(current_schemas(FALSE)) WITH ORDINALITY AS path (name, n) ORDER BY n");
+    }
+
+    @Override
+    public Map<String, String> columns(Statements sql, Table table) throws SQLException {
+        return ColumnType.byName(sql.list(
+                row -> Map.entry(row.getString(1), row.getString(2)),
+                "SELECT a.attname, concat(format_type(a.atttypid, a.atttypmod), CASE WHEN a.atttypid ="
+                        + " 'numeric'::regtype AND a.atttypmod < 0 THEN '(1000)' END, ' COLLATE ' || c.collname, CASE"
+                        + " WHEN a.attnotnull THEN ' NOT NULL' END) FROM pg_attribute a LEFT JOIN pg_collation c ON"
+                        + " c.oid = a.attcollation WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid ="
+                        + " to_regclass(?) ORDER BY a.attnum",
+                table.qualified()));
+    }
+
+    @Override
+    public List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException {
+        return sql.list(
+                row -> new KeyColumn(row.getString(1), row.getString(2)),
+                "SELECT CASE WHEN x.indisprimary THEN 'PRIMARY ' ELSE '' END || i.relname, a.attname FROM pg_index x"
+                        + " JOIN pg_class i ON i.oid = x.indexrelid JOIN pg_attribute a ON a.attrelid = x.indrelid AND"
+                        + " a.attnum = ANY ((string_to_array(x.indkey::text, ' ')::int[])[1:x.indnkeyatts]) WHERE"
+                        + " x.indisunique AND x.indisvalid AND x.indimmediate AND x.indpred IS NULL AND x.indexprs IS"
+                        + " NULL AND x.indrelid = to_regclass(?)",
+                table.qualified());
+    }
+
+    @Override
+    public boolean isView(Statements sql, Table table) throws SQLException {
+        return is(sql, table, "relkind = 'v'");
+    }
+
+    @Override
+    public Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) throws SQLException {
+        return is(sql, table, "relpersistence = 'u'")
+                ? Optional.of(new UnsafeStorage("it is UNLOGGED, so a crash of the server empties it", "SET LOGGED"))
+                : Optional.empty();
+    }
+
+    private static boolean is(Statements sql, Table table, String condition) throws SQLException {
+        String query = "SELECT 1 FROM pg_class WHERE oid = to_regclass(?) AND " + condition;
+        return sql.first(row -> true, query, table.qualified()).isPresent();
+    }
+
+    /** Concurrent definitions would fail, so they take turns. The number of the lock is "coordkit" in ASCII. */
+    @Override
+    public void define(Statements sql, List<String> statements) throws SQLException {
+        sql.execute("SELECT pg_advisory_xact_lock(7165068069271464308);\n" + String.join("\n;", statements));
+    }
+
+    @Override
+    public boolean showsUnfinishedTables() {
+        return false;
+    }
+
+    @Override
+    public String numberedRows(String column) {
+        return "(" + column + " BIGINT NOT NULL GENERATED BY DEFAULT AS IDENTITY PRIMARY KEY)";
+    }
+
+    @Override
+    public String alterTable(String table, List<String> changes) {
+        return changes.stream()
+                .map(change -> "ALTER TABLE " + table + " " + change)
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Each part of a column's definition has a command of its own. */
+    @Override
+    public String alterColumn(String column, String definition) {
+        String change = ", ALTER COLUMN " + column;
+        Matcher preset = DEFAULT.matcher(definition);
+        return "ALTER COLUMN " + column + " TYPE " + preset.replaceFirst("").replace(NOT_NULL, "")
+                + (preset.reset().find() ? change + " SET DEFAULT " + preset.group(1) : "")
+                + change + (definition.contains(NOT_NULL) ? " SET" : " DROP") + NOT_NULL;
+    }
+
+    @Override
+    public String addColumns(List<String> columns) {
+        return "ADD COLUMN " + String.join(", ADD COLUMN ", columns);
+    }
+
+    @Override
+    public String dropPrimaryKey(String key) {
+        return key.replaceFirst("PRIMARY", "DROP CONSTRAINT");
+    }
+
+    @Override
+    public void alterInPlace(Statements sql, String alter) throws SQLException {
+        sql.with(limitLockWait(Duration.ofSeconds(1)), () -> sql.update(alter));
+    }
+}

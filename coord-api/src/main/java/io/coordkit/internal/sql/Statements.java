@@ -1,0 +1,187 @@
+package io.coordkit.internal.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs Coordkit's own statements on one connection. Each argument fills one question mark, and a collection fills one
+ * for each of its elements. Not thread-safe.
+ */
+public class Statements {
+    private final Connection connection;
+    private final Dialect dialect;
+
+    /** The setting that is sent before each statement, with its semicolon; usually empty. */
+    private String prefix = "";
+
+    public Statements(Connection connection, Dialect dialect) {
+        this.connection = connection;
+        this.dialect = dialect;
+    }
+
+    /** Finds out the dialect, and throws a {@link io.coordkit.ConfigurationException} if there is none. */
+    public static Statements on(Connection connection) throws SQLException {
+        return new Statements(connection, Dialect.of(connection));
+    }
+
+    /** Reads the current row of a result. */
+    @FunctionalInterface
+    public interface Row<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    /** Uses the database. */
+    @FunctionalInterface
+    public interface Call<T extends @Nullable Object> {
+        T run() throws SQLException;
+    }
+
+    /** Returns a question mark for each value, separated by commas. */
+    public static String marks(Collection<?> values) {
+        return String.join(", ", Collections.nCopies(values.size(), "?"));
+    }
+
+    public final Connection connection() {
+        return connection;
+    }
+
+    public final Dialect dialect() {
+        return dialect;
+    }
+
+    /** Runs a statement that has no arguments, and ignores its result. */
+    public final void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            run(statement, () -> statement.execute(prefix + sql));
+        }
+    }
+
+    /** Runs a statement, and returns the number of rows that it has written. */
+    public final int update(String sql, @Nullable Object... arguments) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {
+            bind(statement, arguments);
+            return run(
+                    statement,
+                    () -> prefix.isEmpty()
+                            ? statement.executeUpdate()
+                            : afterPrefix(statement).getUpdateCount());
+        }
+    }
+
+    /**
+     * Runs a statement, and returns the value that the driver reports for the column. Empty if no row was written. A
+     * setting that ends with its transaction does not apply.
+     */
+    public final Optional<Long> updateReturning(String column, String sql, @Nullable Object... arguments)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql, new String[] {column})) {
+            bind(statement, arguments);
+            run(statement, statement::executeUpdate);
+            return read(statement.getGeneratedKeys(), row -> row.getLong(1)).stream()
+                    .findFirst();
+        }
+    }
+
+    /** Runs a query, and returns all its rows. */
+    public final <T> List<T> list(Row<T> reader, String sql, @Nullable Object... arguments) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {
+            bind(statement, arguments);
+            return read(
+                    run(
+                            statement,
+                            () -> prefix.isEmpty()
+                                    ? statement.executeQuery()
+                                    : afterPrefix(statement).getResultSet()),
+                    reader);
+        }
+    }
+
+    /** Runs a query, and returns its first row. Empty if there is none. */
+    public final <T> Optional<T> first(Row<T> reader, String sql, @Nullable Object... arguments) throws SQLException {
+        return list(reader, sql, arguments).stream().findFirst();
+    }
+
+    /** Runs a query that always has a row, and returns that row. */
+    public final <T> T one(Row<T> reader, String sql, @Nullable Object... arguments) throws SQLException {
+        return list(reader, sql, arguments).get(0);
+    }
+
+    /**
+     * Runs statements with a setting, and then restores the earlier value. In auto-commit mode, a setting that ends with
+     * its transaction travels with each statement. So it takes no round trip of its own, and no transaction stays open
+     * if this process freezes.
+     */
+    public final <T> T with(Setting setting, Call<T> statements) throws SQLException {
+        if (setting.equals(Setting.NONE)) {
+            return statements.run();
+        }
+        String outer = prefix;
+        if (setting.reset().isEmpty() && connection.getAutoCommit()) {
+            prefix = setting.set() + "; ";
+        } else {
+            execute(setting.set());
+        }
+        try {
+            return statements.run();
+        } finally {
+            prefix = outer;
+            reset(setting);
+        }
+    }
+
+    private void reset(Setting setting) {
+        try {
+            if (!setting.reset().isEmpty()) {
+                execute(setting.reset());
+            }
+        } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
+            notRestored(e);
+        }
+    }
+
+    /** Makes the driver's call that runs a statement. A subclass can watch the call. */
+    protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
+        return call.run();
+    }
+
+    /** Called if a setting stays on the connection. Usually the connection is lost then. */
+    protected void notRestored(Exception failure) {}
+
+    private static Statement afterPrefix(PreparedStatement statement) throws SQLException {
+        statement.execute();
+        statement.getMoreResults();
+        return statement;
+    }
+
+    private static void bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {
+        int index = 1;
+        for (Object argument : arguments) {
+            if (argument instanceof Collection<?> values) {
+                for (Object value : values) {
+                    statement.setObject(index++, value);
+                }
+            } else {
+                statement.setObject(index++, argument);
+            }
+        }
+    }
+
+    private static <T> List<T> read(ResultSet rows, Row<T> reader) throws SQLException {
+        try (rows) {
+            List<T> all = new ArrayList<>();
+            while (rows.next()) {
+                all.add(reader.read(rows));
+            }
+            return all;
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.coordkit.internal.sql;
+
+import io.coordkit.ConfigurationException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/**
+ * Finds, creates and checks the tables of one client. The schemas in which it looks are fixed at the client's start. So
+ * a connection with another schema never leads to other tables.
+ *
+ * <p>An administrator may apply the tables' scripts beforehand; see {@link CreateScript}. The account then only needs
+ * the rights to read and write. Thread-safe.
+ */
+public final class Tables {
+    private final Dialect dialect;
+    private final List<String> schemas;
+    private final boolean isChosen;
+    private final Set<String> found = new ConcurrentSkipListSet<>();
+
+    private Tables(Dialect dialect, List<String> schemas, boolean isChosen) {
+        this.dialect = dialect;
+        this.schemas = schemas;
+        this.isChosen = isChosen;
+    }
+
+    /**
+     * Fixes where the tables are.
+     *
+     * @param schema the user's setting. If it is empty, tables are found as this connection would find their plain
+     *     names, through its whole search path
+     * @throws ConfigurationException if there is no such schema
+     */
+    public static Tables of(Statements sql, Optional<String> schema) throws SQLException {
+        List<String> schemas = schema.isPresent()
+                ? List.of(stored(sql, schema.get()))
+                : sql.dialect().searchPath(sql);
+        if (schemas.isEmpty()) {
+            throw new ConfigurationException("The connection has no schema for Coordkit's tables. Create the schema,"
+                    + " and name it in the setting schema, in the URL, or in the account's search_path");
+        }
+        return new Tables(sql.dialect(), schemas, schema.isPresent());
+    }
+
+    /** Returns the name as the database stores it. Case is ignored unless several schemas differ only in it. */
+    private static String stored(Statements sql, String schema) throws SQLException {
+        List<String> alike =
+                sql.list(row -> row.getString(1), "SELECT SCHEMA_NAME FROM INFORMATION_SCHEMA.SCHEMATA").stream()
+                        .filter(schema::equalsIgnoreCase)
+                        .toList();
+        if (alike.contains(schema)) {
+            return schema;
+        }
+        if (alike.size() != 1) {
+            throw new ConfigurationException("Schema '" + schema + "' does not exist, or the account may not use it."
+                    + " Create the schema and grant the account its use, or correct the setting schema");
+        }
+        return alike.get(0);
+    }
+
+    /** Returns the table of that name, or the place where it would be created. */
+    public Table find(Statements sql, String name) throws SQLException {
+        Table table = in(schemas.get(0), name);
+        if (schemas.size() > 1) {
+            for (String schema : schemas) {
+                if (exists(sql, in(schema, name))) {
+                    table = in(schema, name);
+                    break;
+                }
+            }
+        }
+        found.add(table.schema() + "." + name);
+        return table;
+    }
+
+    private Table in(String schema, String name) {
+        String qualified = dialect.quote(schema) + "." + name;
+        return new Table(schema, name, qualified, isChosen ? qualified : name);
+    }
+
+    /** The qualified names of all tables that were asked for, for the log. */
+    public String names() {
+        return String.join(", ", found);
+    }
+
+    private boolean exists(Statements sql, Table table) throws SQLException {
+        return !dialect.columns(sql, table).isEmpty();
+    }
+
+    /**
+     * Creates the table if it does not exist. Then checks that it matches its script, and that the account can write to
+     * it.
+     *
+     * @param name the table's name in lower case
+     * @param owner a class in the package that contains the scripts
+     * @throws ConfigurationException if the table does not match, or if the account may not create it or write to it.
+     *     The message says what to do
+     */
+    public Table ensure(Statements sql, String name, Class<?> owner) throws SQLException {
+        Table table = create(sql, name, owner);
+        CreateScript script = new CreateScript(dialect, name, owner);
+        try {
+            TableCheck.require(sql, table, script);
+        } catch (ConfigurationException difference) {
+            if (!dialect.showsUnfinishedTables()) {
+                throw difference;
+            }
+            awaitCreation(sql, table, script);
+            TableCheck.require(sql, table, script);
+        }
+        return table;
+    }
+
+    /** The same statements on this connection have to wait for another connection that is creating the table. */
+    private void awaitCreation(Statements sql, Table table, CreateScript script) {
+        try {
+            dialect.define(sql, script.statements(table.qualified()));
+        } catch (SQLException e) {
+            // An account that may not create tables did not create this one a moment ago either.
+        }
+    }
+
+    /** Checks the table as {@link #ensure} does, but a missing table is an error. */
+    public Table check(Statements sql, String name, Class<?> owner) throws SQLException {
+        Table table = find(sql, name);
+        TableCheck.require(sql, table, new CreateScript(dialect, name, owner));
+        return table;
+    }
+
+    /**
+     * Creates the table if it does not exist. An existing table is not checked, because other software may have defined
+     * it.
+     *
+     * @throws ConfigurationException if the account may not create the table. The message contains the SQL
+     */
+    public Table create(Statements sql, String name, Class<?> owner) throws SQLException {
+        Table table = find(sql, name);
+        if (!exists(sql, table)) {
+            CreateScript script = new CreateScript(dialect, name, owner);
+            String text = String.join("; ", script.statements(table.shown())).replaceAll("--[^\n]*", "") + ";";
+            define(sql, table, script.statements(table.qualified()), "apply " + script.whereToFind() + ": " + text);
+        }
+        return table;
+    }
+
+    /** As {@link #create(Statements, String, Class)}, for a table whose definition follows its name in this text. */
+    public Table create(Statements sql, String name, String definition) throws SQLException {
+        Table table = find(sql, name);
+        if (!exists(sql, table)) {
+            String statement = "CREATE TABLE IF NOT EXISTS " + table + " " + definition;
+            define(sql, table, List.of(statement), "run: " + statement);
+        }
+        return table;
+    }
+
+    private void define(Statements sql, Table table, List<String> statements, String byHand) throws SQLException {
+        try {
+            dialect.define(sql, statements);
+        } catch (SQLException e) {
+            Failure failure = Failure.of(e);
+            if (!failure.isForbidden()) {
+                throw e;
+            }
+            throw new ConfigurationException(
+                    "Table " + table.shown() + " does not exist and could not be created: " + e.getMessage() + ". "
+                            + failure.remedy().orElseThrow() + ", or let another account "
+                            + byHand.replaceAll("\\s+", " "),
+                    e);
+        }
+    }
+
+    /** Returns the change that adds the columns of its script which the table lacks. Empty if it has them all. */
+    public static Optional<String> missingColumns(Statements sql, Table table, Class<?> owner) throws SQLException {
+        Map<String, String> existing = sql.dialect().columns(sql, table);
+        TableScript script = new CreateScript(sql.dialect(), table.name(), owner).parse();
+        List<String> missing = script.columns().entrySet().stream()
+                .filter(column -> !existing.containsKey(column.getKey()))
+                .map(column -> column.getKey() + " " + column.getValue())
+                .toList();
+        return missing.isEmpty() ? Optional.empty() : Optional.of(sql.dialect().addColumns(missing));
+    }
+
+    /**
+     * Returns the largest whole number that a column can store, or {@link Long#MAX_VALUE} if that is unknown. Without
+     * strict SQL mode, a database stores this number in place of a larger one, without an error.
+     */
+    public static long largest(Statements sql, Table table, String column) throws SQLException {
+        ColumnType type = ColumnType.parse(
+                String.valueOf(sql.dialect().columns(sql, table).get(column)));
+        return type.kind() == ColumnType.Kind.NUMBER ? type.capacity() : Long.MAX_VALUE;
+    }
+
+    /** Throws a {@link ConfigurationException} if the database stores an empty text as NULL. */
+    public static void requireEmptyTexts(Statements sql) throws SQLException {
+        if (sql.one(row -> row.getInt(1), "SELECT CASE WHEN '' IS NULL THEN 1 ELSE 0 END") == 1) {
+            throw new ConfigurationException("The database treats an empty text as NULL, but Coordkit stores empty"
+                    + " texts. Remove MODE=Oracle from the URL of H2, or EMPTY_STRING_IS_NULL from MariaDB's sql_mode");
+        }
+    }
+}
