@@ -52,6 +52,9 @@ public interface Dialect {
     /** The unit of the time limits in this URL. Empty if the URL is of another database, or has no such limits. */
     Optional<Duration> timeoutUnit(String jdbcUrl);
 
+    /** The class name of the driver's {@code XADataSource} for this URL. Empty if the URL is of another driver. */
+    Optional<String> xaDataSource(String jdbcUrl);
+
     /** If this URL's database may vanish with its last connection, returns a sentence about that and the remedy. */
     Optional<String> mayVanish(String jdbcUrl);
 

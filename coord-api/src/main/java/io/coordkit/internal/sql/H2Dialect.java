@@ -42,6 +42,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public Optional<String> xaDataSource(String jdbcUrl) {
+        return jdbcUrl.startsWith("jdbc:h2:") ? Optional.of("org.h2.jdbcx.JdbcDataSource") : Optional.empty();
+    }
+
+    @Override
     public Optional<String> mayVanish(String jdbcUrl) {
         return jdbcUrl.startsWith("jdbc:h2:mem:")
                 ? Optional.of("This H2 database exists only in memory, and H2 deletes it when its last connection is"

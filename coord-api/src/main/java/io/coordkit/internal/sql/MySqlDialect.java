@@ -56,6 +56,13 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public Optional<String> xaDataSource(String jdbcUrl) {
+        return jdbcUrl.startsWith("jdbc:mysql:")
+                ? Optional.of("com.mysql.cj.jdbc.MysqlXADataSource")
+                : Optional.empty();
+    }
+
+    @Override
     public Optional<String> mayVanish(String jdbcUrl) {
         return Optional.empty();
     }

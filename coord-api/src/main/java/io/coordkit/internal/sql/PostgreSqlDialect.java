@@ -43,6 +43,13 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public Optional<String> xaDataSource(String jdbcUrl) {
+        return jdbcUrl.startsWith("jdbc:postgresql:")
+                ? Optional.of("org.postgresql.xa.PGXADataSource")
+                : Optional.empty();
+    }
+
+    @Override
     public Optional<String> mayVanish(String jdbcUrl) {
         return Optional.empty();
     }

@@ -14,24 +14,24 @@ import java.util.concurrent.locks.LockSupport;
  * <p>One thread scans the open sessions, while there are any. A timer for each statement would wake a thread each time.
  * Thread-safe.
  */
-final class Overruns {
+public final class Overruns {
     private static final Duration SCAN_EVERY = Duration.ofMillis(100);
     private static final int IDLE_SCANS = 10;
 
     private final Threads threads;
-    private final Set<Session> open = ConcurrentHashMap.newKeySet();
+    private final Set<LimitedStatements> open = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isScanning = new AtomicBoolean();
 
-    Overruns(Threads threads) {
+    public Overruns(Threads threads) {
         this.threads = threads;
     }
 
-    void watch(Session session) {
+    public void watch(LimitedStatements session) {
         open.add(session);
         start();
     }
 
-    void forget(Session session) {
+    public void forget(LimitedStatements session) {
         open.remove(session);
     }
 

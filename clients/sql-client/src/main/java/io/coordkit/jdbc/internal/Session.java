@@ -3,16 +3,12 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.Setting;
-import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +18,12 @@ import org.slf4j.LoggerFactory;
  * commits that run through this class have a time limit on the server; see {@link Limits}. Those that run directly on
  * {@link #connection} only have the limit for the answer. Not thread-safe.
  */
-public final class Session extends Statements implements AutoCloseable {
+public final class Session extends LimitedStatements implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Session.class);
 
     private final Connections owner;
     private final Borrowed borrowed;
     private final ConnectionState state;
-    private final AtomicReference<@Nullable RunningCall> running = new AtomicReference<>();
     private final List<Runnable> afterCommit = new ArrayList<>(0);
     private final List<Runnable> afterRollback = new ArrayList<>(0);
     private final List<Runnable> due = new ArrayList<>(0);
@@ -47,7 +42,7 @@ public final class Session extends Statements implements AutoCloseable {
     }
 
     Session(Connections owner, Borrowed borrowed, ConnectionState state, Dialect dialect) {
-        super(borrowed.connection(), dialect);
+        super(borrowed.connection(), dialect, state.answerLimit());
         this.owner = owner;
         this.borrowed = borrowed;
         this.state = state;
@@ -137,43 +132,7 @@ public final class Session extends Statements implements AutoCloseable {
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         requireMode();
-        RunningCall mine = new RunningCall(this, statement, state.answerLimit());
-        running.set(mine);
-        T result;
-        try {
-            result = call.run();
-        } catch (SQLException e) {
-            throw isCancelled(mine) ? mine.tooLong(e) : e;
-        } catch (RuntimeException | Error e) {
-            isCancelled(mine);
-            throw e;
-        }
-        if (isCancelled(mine)) {
-            throw mine.tooLong(null);
-        }
-        if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
-            throw new SQLTimeoutException("The commit was cancelled while it waited for a standby. It may stand");
-        }
-        return result;
-    }
-
-    /** If the call was cancelled, waits until the server has that message. It could hit a later statement otherwise. */
-    private boolean isCancelled(RunningCall mine) {
-        if (running.compareAndSet(mine, null)) {
-            return false;
-        }
-        if (!mine.awaitCancel()) {
-            health = Health.BROKEN;
-        }
-        return true;
-    }
-
-    /** If the running call is overdue, returns the task that ends it. Any thread may call this. */
-    Optional<Runnable> overrun() {
-        RunningCall call = running.get();
-        return call != null && call.isOverdue() && running.compareAndSet(call, null)
-                ? Optional.of(call::cancel)
-                : Optional.empty();
+        return super.run(statement, call);
     }
 
     @Override
