@@ -101,6 +101,7 @@
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-integration.version>7.2.0</spring-integration.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <tomcat.version>11.0.29</tomcat.version>
 
     <!-- Where the tests' servers come from: processes start in a tenth of the time that containers need. -->
     <coordkit.servers>environment,processes,containers</coordkit.servers>
@@ -336,6 +337,11 @@
         <groupId>org.springframework.integration</groupId>
         <artifactId>spring-integration-redis</artifactId>
         <version>${spring-integration.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.tomcat</groupId>
+        <artifactId>tomcat-jdbc</artifactId>
+        <version>${tomcat.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

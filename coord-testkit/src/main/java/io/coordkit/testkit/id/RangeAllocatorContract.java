@@ -10,6 +10,7 @@ import io.coordkit.id.RangeGuarantee;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.sql.InSurroundings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,6 +80,7 @@ public abstract class RangeAllocatorContract {
     }
 
     @Test
+    @InSurroundings
     final void I11_rangesNeverOverlap_acrossThreadsAndAllocators() throws Exception {
         List<Callable<List<IdRange>>> tasks = new ArrayList<>();
         for (int i = 0; i < ALLOCATORS; i++) {
@@ -106,6 +108,7 @@ public abstract class RangeAllocatorContract {
     }
 
     @Test
+    @InSurroundings
     final void I13_rangesAreNotAllocatedAgainAfterClose() {
         List<IdRange> ranges = new ArrayList<>();
         for (int i = 0; i < ALLOCATORS; i++) {

@@ -12,6 +12,7 @@ import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Rule;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.sql.InSurroundings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,6 +95,7 @@ public abstract class WorkerLeaseContract {
     }
 
     @Rule
+    @InSurroundings
     final void I20_numberHasOneOwnerAtATime() throws Exception {
         List<Callable<Integer>> tasks = new ArrayList<>();
         for (int i = 0; i < SOURCES; i++) {
@@ -131,6 +133,7 @@ public abstract class WorkerLeaseContract {
     }
 
     @Rule
+    @InSurroundings
     final void I23_renewedNumberIsNotLeasedToAnother() throws Exception {
         for (int i = 0; i < TRIES; i++) {
             WorkerLeaseSource owner = source();
@@ -215,6 +218,7 @@ public abstract class WorkerLeaseContract {
     }
 
     @Rule
+    @InSurroundings
     final void I28_returnedNumberIsFreeAtOnce_fromRightAfterItsLastUse() throws Exception {
         WorkerLease lease = acquireOnly(source());
         WorkerWindow window = lease.window();

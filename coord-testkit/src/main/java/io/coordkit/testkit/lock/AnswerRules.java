@@ -11,6 +11,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.Rule;
+import io.coordkit.testkit.sql.InSurroundings;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,6 +21,7 @@ import java.util.List;
  */
 abstract class AnswerRules extends OrderRules {
     @Rule
+    @InSurroundings
     void L6_aRepeatedRequestIsTheSameGrant() throws Exception {
         LockBackend mine = backend();
         Candidacy candidacy = mine.stand(name, LONG_TTL, () -> {});

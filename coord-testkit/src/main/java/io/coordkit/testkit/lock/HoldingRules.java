@@ -13,6 +13,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
+import io.coordkit.testkit.sql.InSurroundings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ abstract class HoldingRules extends LockContract {
     private static final Duration LONG_ENOUGH_FOR_MANY = ofSeconds(30);
 
     @Rule
+    @InSurroundings
     void L1_oneHolderAtATimeAmongThreadsAndClients() throws Exception {
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger overlaps = new AtomicInteger();
@@ -118,6 +120,7 @@ abstract class HoldingRules extends LockContract {
     }
 
     @Rule
+    @InSurroundings
     void L7_aRenewedHoldOutlivesItsTtl() throws Exception {
         Duration ttl = shortTtl().multipliedBy(3);
         Mutex mine = client(ttl).mutex(name);

@@ -13,6 +13,7 @@ import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.testkit.time.Stutter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ abstract class LossRules extends HoldingRules {
     }
 
     @Rule
+    @InSurroundings
     void L10_aHoldMissingInTheStoreIsReportedLost() throws Exception {
         Duration ttl = shortTtl();
         Hold held = client(ttl).mutex(name).acquire(patience());

@@ -13,6 +13,7 @@ import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.sql.InSurroundings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,7 @@ abstract class WaitingRules extends LossRules {
     }
 
     @Rule
+    @InSurroundings
     void L12_aReleaseWakesAWaiterOfAnotherClient() throws Exception {
         Mutex mine = client(LONG_TTL).mutex(name);
         Mutex other = client(LONG_TTL).mutex(name);

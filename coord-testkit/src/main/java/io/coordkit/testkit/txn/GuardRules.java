@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ abstract class GuardRules extends ParticipantFixture {
     private static final int CLIENTS = 16;
 
     @Test
+    @InSurroundings
     final void T21_aRepeatedOperationIsDone_andTakesEffectOnce() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             Operation end = round % 2 == 0 ? CONFIRM : CANCEL;
@@ -45,6 +47,7 @@ abstract class GuardRules extends ParticipantFixture {
     }
 
     @Test
+    @InSurroundings
     final void T22_aCancelWithoutItsTryChangesNothing_andTheTryIsLate() throws Exception {
         assertThat(call(CANCEL)).isEqualTo(done());
         assertThat(call(CANCEL)).isEqualTo(done());
@@ -124,6 +127,7 @@ abstract class GuardRules extends ParticipantFixture {
     }
 
     @Test
+    @InSurroundings
     final void T28_anExceptionIsNoAnswer_andLeavesNothing() throws Exception {
         for (Operation operation : List.of(TRY, CONFIRM)) {
             failing = true;

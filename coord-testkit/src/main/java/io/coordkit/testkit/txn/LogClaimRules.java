@@ -3,6 +3,7 @@ package io.coordkit.testkit.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.Decision;
@@ -26,6 +27,7 @@ abstract class LogClaimRules extends LogDecisionRules {
     private static final int ABANDONED = 20;
 
     @Test
+    @InSurroundings
     final void T7_abandonedTransactionsAreClaimedOnce_withAHigherEpoch() throws Exception {
         TxnLog log = log();
         TxnRecord was = commit(log, gid, branch());
@@ -80,6 +82,7 @@ abstract class LogClaimRules extends LogDecisionRules {
     }
 
     @Test
+    @InSurroundings
     final void T13_aLeaseLastsForTheStatedTime_orUntilItsNameIsUsedAgain() {
         TxnLog log = log();
         String name = "coordinator-" + UUID.randomUUID();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.spi.Decision;
@@ -45,6 +46,7 @@ abstract class LogDecisionRules extends TxnLogFixture {
     }
 
     @Test
+    @InSurroundings
     final void T2_anEntryIsMadeOnce() throws Exception {
         TxnLog log = log();
         TxnRecord first = commit(log, gid, branch("1", "first", (byte) 1));
@@ -191,6 +193,7 @@ abstract class LogDecisionRules extends TxnLogFixture {
     }
 
     @Test
+    @InSurroundings
     final void T16_anInquiryAbortsWhatCannotBeDecidedAnyMore() {
         TxnLog log = log();
         String alive = join(log);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
@@ -57,6 +58,7 @@ public abstract class ParticipantContract extends GuardRules {
     }
 
     @Test
+    @InSurroundings
     final void T31_anOpenReservationIsCompletedAsItsHomeLogSays() throws Exception {
         outcomes.put("kept", new InquiryReply.Confirm(3));
         outcomes.put("given-back", new InquiryReply.Cancel(1, "no"));

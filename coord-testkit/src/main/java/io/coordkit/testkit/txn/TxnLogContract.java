@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,26 +65,36 @@ public abstract class TxnLogContract extends LogClaimRules {
     }
 
     @Test
+    @InSurroundings
     final void T17_onlyFinishedTransactionsPastTheirDeadlineAreDeleted() {
         TxnLog log = log();
         Instant soon = log.now().plusMillis(1);
-        for (String id : List.of(gid + "-finished", gid + "-unfinished")) {
-            decided.add(id);
-            log.decide(new TxnProposal(id, Decision.abort("why"), soon, "other/1", List.of(branch())));
+        // Several of each kind, so that each partition of a table has both kinds.
+        List<String> finished = numbered("-finished-");
+        List<String> unfinished = numbered("-unfinished-");
+        for (int i = 0; i < finished.size(); i++) {
+            for (String id : List.of(finished.get(i), unfinished.get(i))) {
+                decided.add(id);
+                log.decide(new TxnProposal(id, Decision.abort("why"), soon, "other/1", List.of(branch())));
+            }
         }
-        log.finish(List.of(gid + "-finished"));
+        log.finish(finished);
         abort(log, gid + "-deadline-ahead", "why");
         awaitTick(log);
         awaitTick(log);
 
         log.purge(LONG, Integer.MAX_VALUE);
-        assertThat(log.status(gid + "-finished"))
+        assertThat(finished)
                 .as("younger than the retention")
-                .isPresent();
+                .allMatch(id -> log.status(id).isPresent());
         assertThat(log.purge(Duration.ZERO, Integer.MAX_VALUE)).isPositive();
-        assertThat(log.status(gid + "-finished")).isEmpty();
-        assertThat(log.status(gid + "-unfinished")).isPresent();
+        assertThat(finished).as("deleted").allMatch(id -> log.status(id).isEmpty());
+        assertThat(unfinished).as("kept").allMatch(id -> log.status(id).isPresent());
         assertThat(log.status(gid + "-deadline-ahead")).isPresent();
+    }
+
+    private List<String> numbered(String infix) {
+        return IntStream.range(0, ROUNDS).mapToObj(i -> gid + infix + i).toList();
     }
 
     @Test

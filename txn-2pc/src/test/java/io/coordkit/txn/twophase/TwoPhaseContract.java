@@ -12,6 +12,7 @@ import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.Deadlock;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
@@ -250,6 +251,7 @@ abstract class TwoPhaseContract {
     }
 
     @Test
+    @InSurroundings
     void X1_bothAreWritten_andNothingStaysPrepared() throws Exception {
         TwoPhase coordinator = coordinator();
         Outcome<String> outcome =
@@ -280,6 +282,7 @@ abstract class TwoPhaseContract {
     }
 
     @Test
+    @InSurroundings
     void X3_aBodyThatFails_leavesNothing() throws Exception {
         TwoPhase coordinator = coordinator();
         assertThatThrownBy(() -> coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
@@ -619,6 +622,7 @@ abstract class TwoPhaseContract {
     }
 
     @Test
+    @InSurroundings
     void X9_whatADeadCoordinatorLeftUndecided_isRolledBack_alsoIfItsConnectionLives() throws Exception {
         for (boolean open : new boolean[] {true, false}) {
             leavePrepared(orders, "dead/1", log.now().plusSeconds(3600), open);
@@ -1011,6 +1015,7 @@ abstract class TwoPhaseContract {
     }
 
     @Test
+    @InSurroundings
     void X17_oneDatabaseAlone_isCommittedInOnePhase_andAnswersForIt() throws Exception {
         FragileProcess process = new FragileProcess(new Point("nowhere", false, Victim.MESSAGE), 0);
         TwoPhase coordinator = inOnePhase(process);

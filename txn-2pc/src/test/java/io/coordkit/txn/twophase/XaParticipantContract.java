@@ -7,6 +7,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
@@ -264,6 +265,7 @@ abstract class XaParticipantContract {
     }
 
     @Test
+    @InSurroundings
     void X20_whatIsPrepared_isCommittedOnce_howeverOftenItIsSaid() throws Exception {
         XaParticipant<String> participant = open();
         for (int attempt = 1; attempt <= 3; attempt++) {
@@ -317,6 +319,7 @@ abstract class XaParticipantContract {
     }
 
     @Test
+    @InSurroundings
     void X23_whatItLeftPrepared_theNextStartEnds_asItIsToldOrAsksFor() throws Exception {
         for (boolean told : new boolean[] {true, false}) {
             outcome = new InquiryReply.Undecided();
@@ -430,6 +433,7 @@ abstract class XaParticipantContract {
     }
 
     @Test
+    @InSurroundings
     void X26_threePhases_endAsTheyAreTold_howeverOften() throws Exception {
         XaParticipant<String> participant = openForThreePhases();
         for (int attempt = 1; attempt <= 2; attempt++) {

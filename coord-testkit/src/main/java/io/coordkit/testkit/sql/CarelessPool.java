@@ -1,0 +1,90 @@
+package io.coordkit.testkit.sql;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.tomcat.jdbc.pool.DataSource;
+
+/**
+ * Tomcat's pool, which by default resets nothing when a connection is returned. A {@link LastUser} gets each connection
+ * before the backend. The pool notes each connection that the backend returns in another state. Thread-safe.
+ */
+final class CarelessPool extends DataSource {
+    private final LastUser lastUser;
+    private final Queue<String> changes = new ConcurrentLinkedQueue<>();
+    private volatile boolean mayChangeSchema;
+
+    CarelessPool(Account account, LastUser lastUser) {
+        this.lastUser = lastUser;
+        setUrl(account.jdbcUrl());
+        setDriverClassName(driver(account));
+        setMaxActive(SetUp.POOL_SIZE);
+        setMaxIdle(SetUp.POOL_SIZE);
+        setMinIdle(0);
+        setInitialSize(0);
+    }
+
+    private static String driver(Account account) {
+        try {
+            return DriverManager.getDriver(account.jdbcUrl()).getClass().getName();
+        } catch (SQLException e) {
+            throw new IllegalStateException("There is no JDBC driver for " + account.server(), e);
+        }
+    }
+
+    /** From now on, connections may come with another schema. */
+    void allowOtherSchema() {
+        mayChangeSchema = true;
+    }
+
+    /** Describes the connections that came back in another state than they were handed out. */
+    List<String> changes() {
+        return List.copyOf(changes);
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        Connection connection = super.getConnection();
+        try {
+            return watched(connection, lastUser.use(connection, mayChangeSchema));
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    private Connection watched(Connection connection, String before) {
+        AtomicBoolean returned = new AtomicBoolean();
+        return (Connection) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return self == arguments[0];
+                    }
+                    if (method.getName().equals("close") && returned.compareAndSet(false, true)) {
+                        compare(connection, before);
+                    }
+                    try {
+                        return method.invoke(connection, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    private void compare(Connection connection, String before) {
+        try {
+            String after = lastUser.inspect(connection);
+            if (!after.equals(before)) {
+                changes.add("came with [" + before + "], went back with [" + after + "]");
+            }
+        } catch (SQLException ended) {
+            // A backend may end a connection. If the pool hands it out again, the next user fails.
+        }
+    }
+}

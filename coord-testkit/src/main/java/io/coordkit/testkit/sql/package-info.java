@@ -1,0 +1,4 @@
+@NullMarked
+package io.coordkit.testkit.sql;
+
+import org.jspecify.annotations.NullMarked;
