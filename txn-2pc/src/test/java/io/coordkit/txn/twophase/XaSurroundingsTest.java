@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.sql.SqlSchema;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Tables;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
@@ -9,6 +10,7 @@ import io.coordkit.testkit.sql.SurroundingsContract;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -37,8 +39,10 @@ class XaSurroundingsTest {
         @Override
         protected void createTables(String jdbcUrl) {
             try (Connection connection = new UrlDataSource(jdbcUrl).getConnection()) {
+                Statements sql = Statements.on(connection);
+                Tables tables = Tables.of(sql, Optional.empty());
                 for (String table : List.of("resource", "outcome", "guard", "three_phase")) {
-                    SqlSchema.create(connection, "coordkit_xa_" + table, XaDatabase.class);
+                    tables.create(sql, "coordkit_xa_" + table, XaDatabase.class);
                 }
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
