@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +147,29 @@ public interface Dialect {
 
     /** The statement for {@link DatabaseKind#deleteSome}, which knows no key. */
     String deleteSomeWithoutKey(String table, String condition);
+
+    // Statements of the application inside Coordkit's transactions
+
+    /** The syntax with the database's default settings. */
+    SqlSyntax syntax();
+
+    /** The syntax with this session's settings. These only decide what a backslash in quotes means. */
+    SqlSyntax syntax(Statements sql) throws SQLException;
+
+    /**
+     * Matches the beginning of each statement that ends its transaction. Statements are in upper case, with single spaces
+     * and without comments. A quoted part is {@code ''}, or {@code 'WORD'} if it is a single word.
+     */
+    Pattern endingStatements();
+
+    /** Matches the beginning of further statements that never end it. Queries and writes of rows need not match. */
+    Pattern harmlessStatements();
+
+    /** Remembers the open transaction, and returns a call that tells whether the same transaction is still open. */
+    Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException;
+
+    /** Throws the reason if the database would roll back the open transaction at its commit. */
+    void requireCommittable(Statements sql) throws SQLException;
 
     // Tables
 

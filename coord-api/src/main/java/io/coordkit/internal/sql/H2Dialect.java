@@ -1,5 +1,8 @@
 package io.coordkit.internal.sql;
 
+import static io.coordkit.internal.sql.SqlSyntax.anyOf;
+import static io.coordkit.internal.sql.SqlSyntax.between;
+
 import io.coordkit.ConfigurationException;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
@@ -16,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,23 @@ enum H2Dialect implements Dialect {
 
     private static final String OF_TABLE = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME IN (?, ?)";
     private static final int DEADLOCK = 40001;
+    private static final SqlSyntax SYNTAX = new SqlSyntax(
+            anyOf(between('\'', false), between('"', false), between('`', false), "\\$\\$.*?(?:\\$\\$|\\z)"),
+            anyOf("(?:--|//)[^\\r\\n]*+"),
+            true,
+            SqlSyntax.NEVER,
+            anyOf("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+"),
+            SqlSyntax.NEVER);
+    /** H2's manual has no such list. Its statements were tried one by one, and the tests try them again. */
+    private static final Pattern ENDING = anyOf(
+            "(ANALYZE|COMMENT|COMMIT|DEALLOCATE|DROP|GRANT|PREPARE|REVOKE|RUNSCRIPT|SCRIPT|SHUTDOWN|TRUNCATE)\\b",
+            "ALTER (?!SEQUENCE\\b)",
+            "CREATE (?!SEQUENCE\\b|.*[ )]TRANSACTIONAL\\b)",
+            "ROLLBACK\\b(?! TO\\b)",
+            "SET AUTOCOMMIT\\b(?! ?(=|TO)? ?(0|OFF|FALSE)$)",
+            "SET SESSION CHARACTERISTICS\\b");
+
+    private static final Pattern HARMLESS = anyOf("(ROLLBACK|SET SCHEMA)\\b");
 
     @Override
     public DatabaseKind kind() {
@@ -184,6 +205,41 @@ enum H2Dialect implements Dialect {
     public String deleteSomeWithoutKey(String table, String condition) {
         return "DELETE FROM " + table + " WHERE " + condition + " LIMIT :limit";
     }
+
+    @Override
+    public SqlSyntax syntax() {
+        return SYNTAX;
+    }
+
+    @Override
+    public SqlSyntax syntax(Statements sql) {
+        return SYNTAX;
+    }
+
+    @Override
+    public Pattern endingStatements() {
+        return ENDING;
+    }
+
+    @Override
+    public Pattern harmlessStatements() {
+        return HARMLESS;
+    }
+
+    /**
+     * Compares the ids of the transactions. A transaction has none until it has written something. A savepoint would not
+     * help, because H2 reports no error for an unknown one.
+     */
+    @Override
+    public Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException {
+        Statements.Call<Optional<String>> id =
+                () -> sql.one(row -> Optional.ofNullable(row.getString(1)), "SELECT TRANSACTION_ID()");
+        Optional<String> watched = id.run();
+        return () -> watched.isEmpty() || watched.equals(id.run());
+    }
+
+    @Override
+    public void requireCommittable(Statements sql) {}
 
     @Override
     public String quote(String name) {

@@ -1,5 +1,8 @@
 package io.coordkit.internal.sql;
 
+import static io.coordkit.internal.sql.SqlSyntax.anyOf;
+import static io.coordkit.internal.sql.SqlSyntax.between;
+
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,22 @@ enum MySqlDialect implements Dialect {
     private static final int LOCK_TABLE_FULL = 1206;
     private static final int DEADLOCK = 1213;
     private static final int RECORD_CHANGED = 1020;
+    private static final int NO_SUCH_SAVEPOINT = 1305;
+    private static final SqlSyntax SYNTAX = syntaxWith(true, true);
+    /** Source: "Statements That Cause an Implicit Commit" in the manuals of MySQL and MariaDB. */
+    private static final Pattern ENDING = anyOf(
+            "(ALTER|BACKUP|CHECK|COMMIT|FLUSH|GRANT|INSTALL|LOCK|OPTIMIZE|RENAME|REPAIR|RESET|REVOKE)\\b",
+            "(TRUNCATE|UNINSTALL|XA)\\b",
+            "ANALYZE (LOCAL |NO_WRITE_TO_BINLOG )?TABLE\\b",
+            "(BEGIN|START TRANSACTION)\\b(?! NOT ATOMIC)",
+            "CREATE (?!(OR REPLACE )?TEMPORARY TABLE\\b)",
+            "DROP (?!(TEMPORARY|PREPARE)\\b)",
+            "ROLLBACK\\b(?! (WORK )?TO\\b)",
+            "SET (PASSWORD|DEFAULT ROLE)\\b",
+            "SET\\b.*(?<![^@]@)\\bAUTOCOMMIT'?+ ?+:?= ?+(?!(0|OFF|'OFF'|FALSE) ?(,|$))");
+
+    private static final Pattern HARMLESS =
+            anyOf("(CREATE|DESC|DESCRIBE|DO|DROP|LOAD DATA|PREPARE|ROLLBACK|SET(?! STATEMENT)|USE)\\b");
 
     @Override
     public DatabaseKind kind() {
@@ -280,6 +300,59 @@ enum MySqlDialect implements Dialect {
     public String deleteSomeWithoutKey(String table, String condition) {
         return "DELETE FROM " + table + " WHERE " + condition + " LIMIT :limit";
     }
+
+    @Override
+    public SqlSyntax syntax() {
+        return SYNTAX;
+    }
+
+    @Override
+    public SqlSyntax syntax(Statements sql) throws SQLException {
+        String mode = sql.one(row -> row.getString(1), "SELECT @@SESSION.sql_mode");
+        boolean escapes = !mode.contains("NO_BACKSLASH_ESCAPES");
+        return syntaxWith(escapes, escapes && !mode.contains("ANSI_QUOTES"));
+    }
+
+    /** Two dashes begin a comment only before white space: 5--1 is 6. */
+    private static SqlSyntax syntaxWith(boolean escapesInSingleQuotes, boolean escapesInDoubleQuotes) {
+        return new SqlSyntax(
+                anyOf(between('\'', escapesInSingleQuotes), between('"', escapesInDoubleQuotes), between('`', false)),
+                anyOf("(?:#|--(?![^\\p{Cntrl} ]))[^\\n]*+"),
+                false,
+                anyOf("/\\*M?!\\d*+"),
+                anyOf("[\\w$]++"),
+                SqlSyntax.NEVER);
+    }
+
+    @Override
+    public Pattern endingStatements() {
+        return ENDING;
+    }
+
+    @Override
+    public Pattern harmlessStatements() {
+        return HARMLESS;
+    }
+
+    /** Sets a savepoint, which disappears when the transaction ends. */
+    @Override
+    public Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException {
+        sql.execute("SAVEPOINT coordkit_watch");
+        return () -> {
+            try {
+                sql.execute("RELEASE SAVEPOINT coordkit_watch");
+                return true;
+            } catch (SQLException e) {
+                if (e.getErrorCode() == NO_SUCH_SAVEPOINT) {
+                    return false;
+                }
+                throw e;
+            }
+        };
+    }
+
+    @Override
+    public void requireCommittable(Statements sql) {}
 
     @Override
     public String quote(String name) {

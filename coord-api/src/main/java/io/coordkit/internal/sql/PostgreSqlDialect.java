@@ -1,5 +1,8 @@
 package io.coordkit.internal.sql;
 
+import static io.coordkit.internal.sql.SqlSyntax.anyOf;
+import static io.coordkit.internal.sql.SqlSyntax.between;
+
 import io.coordkit.ConfigurationException;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
@@ -26,6 +29,10 @@ enum PostgreSqlDialect implements Dialect {
     private static final Logger log = LoggerFactory.getLogger(PostgreSqlDialect.class);
     private static final Pattern DEFAULT = Pattern.compile(" DEFAULT (\\S+)");
     private static final String NOT_NULL = " NOT NULL";
+    private static final SqlSyntax SYNTAX = syntaxWith(false);
+    private static final Pattern ENDING =
+            anyOf("(COMMIT|END|ABORT|PREPARE TRANSACTION)\\b", "ROLLBACK\\b(?! ((WORK|TRANSACTION) )?TO\\b)");
+    private static final Pattern ALL = anyOf("");
 
     @Override
     public DatabaseKind kind() {
@@ -248,6 +255,59 @@ enum PostgreSqlDialect implements Dialect {
         return "WITH chosen AS MATERIALIZED (SELECT " + key + " FROM " + table + " WHERE " + condition + " LIMIT "
                 + limit + " FOR UPDATE SKIP LOCKED) DELETE FROM " + table + " WHERE (" + key
                 + ") IN (SELECT * FROM chosen)";
+    }
+
+    @Override
+    public SqlSyntax syntax() {
+        return SYNTAX;
+    }
+
+    @Override
+    public SqlSyntax syntax(Statements sql) throws SQLException {
+        return sql.one(row -> row.getString(1), "SHOW standard_conforming_strings")
+                        .equals("on")
+                ? SYNTAX
+                : syntaxWith(true);
+    }
+
+    private static SqlSyntax syntaxWith(boolean escapes) {
+        // A string continues, with its kind of escapes, if the next line begins with a quote.
+        String gap = "(?:[ \\t\\f]|--[^\\r\\n]*+)*+[\\r\\n](?:\\s|--[^\\r\\n]*+)*+";
+        String escaping = between('\'', true) + "(?:" + gap + between('\'', true) + ")*+";
+        String letter = "[A-Za-z_\\P{ASCII}]";
+        String dollars = "(\\$(?:" + letter + "[\\w\\P{ASCII}]*+)?\\$).*?(?:\\1|\\z)";
+        return new SqlSyntax(
+                anyOf("[eE]" + escaping, between('\'', escapes), between('"', false), dollars),
+                anyOf("--[^\\r\\n]*+"),
+                true,
+                SqlSyntax.NEVER,
+                anyOf(letter + "[\\w$\\P{ASCII}]*+"),
+                anyOf("CREATE (OR REPLACE )?(FUNCTION|PROCEDURE)\\b.*\\bBEGIN ATOMIC\\b(?! END\\b).*"));
+    }
+
+    /** PostgreSQL commits only when it is told to, and does not let a procedure commit inside a transaction. */
+    @Override
+    public Pattern endingStatements() {
+        return ENDING;
+    }
+
+    @Override
+    public Pattern harmlessStatements() {
+        return ALL;
+    }
+
+    @Override
+    public Statements.Call<Boolean> watchTransaction(Statements sql) {
+        return () -> true;
+    }
+
+    /**
+     * After a failed statement, PostgreSQL treats a commit as a rollback, without an error. It refuses every other
+     * statement then. This one also checks the deferred constraints.
+     */
+    @Override
+    public void requireCommittable(Statements sql) throws SQLException {
+        sql.execute("SET CONSTRAINTS ALL IMMEDIATE");
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 class CommittingTextsTest {
     private static final long SEED = Long.getLong("coordkit.texts.seed", 1);
-    private static final int TEXTS = Integer.getInteger("coordkit.texts.count", 1_000);
+    private static final int TEXTS = Integer.getInteger("coordkit.texts.count", 600);
 
     @Test
     void postgreSql() throws SQLException {

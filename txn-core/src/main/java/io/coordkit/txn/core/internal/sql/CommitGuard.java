@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.core.BorrowedConnection.Doubt;
 import io.coordkit.txn.core.internal.sql.TransactionRules.Effect;
@@ -28,7 +29,7 @@ public final class CommitGuard {
     private final Connection session;
     private final String gid;
     private final Doubt doubt;
-    private volatile @Nullable TransactionRules rules;
+    private volatile @Nullable Statements statements;
     private volatile @Nullable SQLTransactionRollbackException end;
     /** The last failure of a statement that the database has tried to run. */
     private volatile @Nullable SQLException failure;
@@ -39,11 +40,12 @@ public final class CommitGuard {
         this.doubt = doubt;
     }
 
-    private TransactionRules rules() throws SQLException {
-        TransactionRules known = rules;
+    /** Runs this class's own statements. */
+    private Statements own() throws SQLException {
+        Statements known = statements;
         if (known == null) {
-            known = TransactionRules.of(DatabaseKind.of(session));
-            rules = known;
+            known = Statements.on(session);
+            statements = known;
         }
         return known;
     }
@@ -57,10 +59,11 @@ public final class CommitGuard {
         if (TransactionRules.isPlain(sql)) {
             return false;
         }
-        SqlText text = SqlText.read(sql, rules().syntax(sql.indexOf('\\') < 0 ? "" : rules().mode(session)));
+        Dialect dialect = own().dialect();
+        SqlText text = SqlText.read(sql, sql.indexOf('\\') < 0 ? dialect.syntax() : dialect.syntax(own()));
         boolean isUnknown = text.hasCodeComment();
         for (String statement : text.statements()) {
-            Effect effect = rules().effect(statement);
+            Effect effect = TransactionRules.effect(statement, dialect);
             if (effect == Effect.ENDS) {
                 throw new SQLFeatureNotSupportedException(
                         "Transaction '" + gid + "' refuses the statement '" + kind(statement)
@@ -94,23 +97,23 @@ public final class CommitGuard {
     public Object watched(Call statement) throws Throwable {
         requireOpen();
         doubt.set(true);
-        String transaction = rules().watch(session);
+        Statements.Call<Boolean> isSame = own().dialect().watchTransaction(own());
         Object answer;
         try {
             answer = statement.run();
         } catch (SQLException e) {
-            checkEnd(transaction, e);
+            checkEnd(isSame, e);
             throw e;
         }
-        checkEnd(transaction, null);
+        checkEnd(isSame, null);
         return answer;
     }
 
-    private void checkEnd(@Nullable String transaction, @Nullable SQLException failure) throws SQLException {
+    private void checkEnd(Statements.Call<Boolean> isSame, @Nullable SQLException failure) throws SQLException {
         if (end != null) {
             return; // a failure of the statement has already shown this
         }
-        if (!rules().isSame(session, transaction)) {
+        if (!isSame.run()) {
             SQLTransactionRollbackException ended = new SQLTransactionRollbackException(
                     "Transaction '" + gid
                             + "' was committed or rolled back in the middle of its work, by a procedure or another"
@@ -161,13 +164,9 @@ public final class CommitGuard {
      */
     public void requireWhole() throws SQLTransactionRollbackException {
         requireOpen();
-        SQLException refusal;
         try {
-            refusal = rules().refusal(session);
-        } catch (SQLException e) {
-            refusal = e; // the connection is lost
-        }
-        if (refusal != null) {
+            own().dialect().requireCommittable(own());
+        } catch (SQLException refusal) { // also if the connection is lost
             SQLException told = failed(refusal);
             if (end == null) {
                 end = told instanceof SQLTransactionRollbackException known ? known : violated(refusal);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.sql.DatabaseKind;
 import java.util.List;
 
@@ -9,6 +10,6 @@ public final class SqlStatements {
 
     /** Returns the statements in the simplified form that {@link SqlText} describes. */
     public static List<String> of(String sql, DatabaseKind database) {
-        return SqlText.read(sql, TransactionRules.of(database).syntax("")).statements();
+        return SqlText.read(sql, Dialect.of(database).syntax()).statements();
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.sql.SqlSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal.sql;
+package io.coordkit.internal.sql;
 
 import java.util.regex.Pattern;
 
@@ -21,10 +21,10 @@ public record SqlSyntax(
         Pattern word,
         Pattern opensBody) {
     /** The pattern for a token that a database does not have. */
-    public static final Pattern NEVER = Pattern.compile("(?!)");
+    static final Pattern NEVER = Pattern.compile("(?!)");
 
     /** Returns a pattern for any of these alternatives. A dot also matches the end of a line. */
-    public static Pattern anyOf(String... alternatives) {
+    static Pattern anyOf(String... alternatives) {
         return Pattern.compile(String.join("|", alternatives), Pattern.DOTALL);
     }
 
@@ -33,7 +33,7 @@ public record SqlSyntax(
      *
      * @param escapes whether a backslash escapes the next character
      */
-    public static String between(char quote, boolean escapes) {
+    static String between(char quote, boolean escapes) {
         return (escapes ? "Q(?:[^Q\\\\]++|\\\\.|QQ)*+Q?" : "Q(?:[^Q]++|QQ)*+Q?").replace('Q', quote);
     }
 }
