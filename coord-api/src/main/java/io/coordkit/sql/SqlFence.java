@@ -3,6 +3,7 @@ package io.coordkit.sql;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.internal.sql.Tables;
 import io.coordkit.lock.FenceMark;
 import io.coordkit.lock.Hold;
@@ -10,8 +11,14 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Protects rows of a table from writes of clients that have lost their lock. Each lock holder has a fencing token,
@@ -20,7 +27,8 @@ import java.util.regex.Pattern;
  * {@code fence_token BIGINT NOT NULL}, both initially 0.
  *
  * <p>Call {@link #enter} in the transaction that writes the row, before the first read that a write depends on. The
- * method stores the token and locks the row until the transaction ends.
+ * method stores the token and locks the row until the transaction ends. With auto-commit on, that is at once, so no
+ * later statement is protected. The fence then logs a warning, once.
  *
  * <p>The era is a number that you configure. Raise it when the lock store is replaced, restored or rebuilt, because the
  * tokens of two stores cannot be compared. The row then accepts tokens of the new era, and refuses those of older eras.
@@ -29,26 +37,44 @@ import java.util.regex.Pattern;
  * Kleppmann, "How to do distributed locking", 2016.
  */
 public final class SqlFence {
-    private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,63}");
+    private static final Logger log = LoggerFactory.getLogger(SqlFence.class);
+    private static final String NAME = "[A-Za-z_][A-Za-z0-9_]{0,63}";
+    private static final Pattern COLUMN = Pattern.compile(NAME);
+    private static final Pattern TABLE = Pattern.compile("(" + NAME + "\\.)?" + NAME);
 
     private final String table;
+    private final List<String> keyColumns;
     private final String raise;
     private final String find;
     private final int era;
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean checked;
 
     /**
-     * @param table the table to protect, a plain SQL identifier
+     * @param table the table to protect, a plain SQL identifier, which may follow that of a schema and a dot
      * @param keyColumn the column that identifies a row, a plain SQL identifier
      * @param era the number of the lock store, 0 or greater; see the description of this class
      */
     public SqlFence(String table, String keyColumn, int era) {
+        this(table, List.of(keyColumn), era);
+    }
+
+    /** As {@link #SqlFence(String, String, int)}, for a table whose rows are identified by several columns together. */
+    public SqlFence(String table, List<String> keyColumns, int era) {
         this.era = FenceMark.checkEra(era);
-        this.table = identifier("table", table);
-        String row = " WHERE " + identifier("keyColumn", keyColumn) + " = ? AND ";
-        this.raise = "UPDATE " + table + " SET fence_era = ?, fence_token = ?" + row
-                + "(fence_era < ? OR (fence_era = ? AND fence_token <= ?))";
-        this.find = "SELECT 1 FROM " + table + row + "fence_era = ? AND fence_token = ? FOR UPDATE";
+        this.table = identifier("table", table, TABLE);
+        this.keyColumns = List.copyOf(keyColumns);
+        if (this.keyColumns.isEmpty()) {
+            throw new IllegalArgumentException("keyColumns must name at least one column");
+        }
+        String row = this.keyColumns.stream()
+                .map(column -> identifier("keyColumn", column, COLUMN) + " = ?")
+                .collect(Collectors.joining(" AND ", " AND ", ""));
+        this.raise = "UPDATE " + table + " SET fence_era = ?, fence_token = ?"
+                + " WHERE (fence_era < ? OR (fence_era = ? AND fence_token <= ?))" + row;
+        this.find = "SELECT fence_era, fence_token FROM " + table
+                + " WHERE (fence_era IS NULL OR fence_token IS NULL OR (fence_era = ? AND fence_token = ?))" + row
+                + " FOR UPDATE";
     }
 
     /**
@@ -56,58 +82,105 @@ public final class SqlFence {
      *
      * @param key the row's value in the key column
      * @return false if the row has seen a newer token or does not exist. The caller must then write nothing
-     * @throws ConfigurationException if a column is too narrow for tokens
+     * @throws ConfigurationException if a column is too narrow for tokens, or the row's fence is NULL
      * @throws SQLException from the database
      */
     public boolean enter(Connection connection, String key, Hold hold) throws SQLException {
+        return enter(connection, Collections.singletonList(key), hold);
+    }
+
+    /**
+     * As {@link #enter(Connection, String, Hold)}, for a key of several columns.
+     *
+     * @param key the row's values, in the order of the key columns
+     * @throws IllegalArgumentException if the number of values differs from that of the key columns
+     */
+    public boolean enter(Connection connection, List<String> key, Hold hold) throws SQLException {
+        if (key.size() != keyColumns.size()) {
+            throw new IllegalArgumentException(
+                    "key must have one value for each of " + keyColumns + ", had " + key.size());
+        }
+        Statements sql = Statements.on(connection);
         if (!checked) {
-            requireColumn(connection, "fence_era", "INT", Integer.MAX_VALUE);
-            requireColumn(connection, "fence_token", "BIGINT", Long.MAX_VALUE);
+            requireColumns(sql);
             checked = true;
         }
-        int keyType = Dialect.of(connection).openType();
+        if (connection.getAutoCommit() && !warned.getAndSet(true)) {
+            log.warn(
+                    "The fence of table {} was entered with auto-commit on, so it protects no later statement. Call"
+                            + " setAutoCommit(false) before enter, and commit after your writes",
+                    table);
+        }
+        long token = hold.token();
         int updated;
         try (PreparedStatement update = connection.prepareStatement(raise)) {
-            update.setInt(1, era);
-            update.setLong(2, hold.token());
-            update.setObject(3, key, keyType);
-            update.setInt(4, era);
-            update.setInt(5, era);
-            update.setLong(6, hold.token());
+            bind(update, List.of(era, token, era, era, token), key, sql.dialect());
             updated = update.executeUpdate();
         }
         // With useAffectedRows=true, MySQL's driver does not count a row whose fence already had this token.
-        return updated == 1 || (updated == 0 && isRaisedTo(connection, key, keyType, hold.token()));
+        return updated == 1 || (updated == 0 && isRaisedTo(sql, key, token));
     }
 
-    private boolean isRaisedTo(Connection connection, String key, int keyType, long token) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(find)) {
-            query.setObject(1, key, keyType);
-            query.setInt(2, era);
-            query.setLong(3, token);
+    private boolean isRaisedTo(Statements sql, List<String> key, long token) throws SQLException {
+        try (PreparedStatement query = sql.connection().prepareStatement(find)) {
+            bind(query, List.of(era, token), key, sql.dialect());
             try (ResultSet rows = query.executeQuery()) {
-                return rows.next();
+                boolean found = rows.next();
+                if (found && (rows.getObject(1) == null || rows.getObject(2) == null)) {
+                    throw new ConfigurationException(
+                            "A row of table " + table + " has NULL in fence_era or fence_token,"
+                                    + " so its fence cannot compare tokens. Give both columns the default 0, and fill the"
+                                    + " existing rows. Run: " + fill("fence_era") + "; " + fill("fence_token") + "; "
+                                    + alter(sql, "fence_era", "INT") + "; " + alter(sql, "fence_token", "BIGINT"));
+                }
+                return found;
             }
         }
     }
 
-    /**
-     * Checks that the column can store every token. Without strict SQL mode, a database stores the column's largest
-     * number in place of a larger token. The fence would then accept every lock holder.
-     */
-    private void requireColumn(Connection connection, String column, String type, long needed) throws SQLException {
-        Statements sql = Statements.on(connection);
-        long largest = Tables.largest(sql, Tables.of(sql, Optional.empty()).find(sql, table), column);
-        if (largest < needed) {
-            throw new ConfigurationException(
-                    "Column " + column + " of table " + table + " cannot store numbers above " + largest
-                            + ", but fencing tokens are larger. Run: "
-                            + DatabaseKind.of(connection).alterColumn(table, column, type + " DEFAULT 0 NOT NULL"));
+    private static void bind(PreparedStatement statement, List<Number> numbers, List<String> key, Dialect dialect)
+            throws SQLException {
+        int index = 1;
+        for (Number number : numbers) {
+            statement.setObject(index++, number);
+        }
+        for (String value : key) {
+            statement.setObject(index++, value, dialect.openType());
         }
     }
 
-    private static String identifier(String field, String value) {
-        if (!IDENTIFIER.matcher(value).matches()) {
+    /**
+     * Checks that the columns can store every token. Without strict SQL mode, a database stores a column's largest
+     * number in place of a larger token. The fence would then accept every lock holder.
+     */
+    private void requireColumns(Statements sql) throws SQLException {
+        int dot = table.indexOf('.');
+        Optional<String> schema = dot < 0 ? Optional.empty() : Optional.of(table.substring(0, dot));
+        Table found = Tables.of(sql, schema).find(sql, table.substring(dot + 1));
+        requireColumn(sql, found, "fence_era", "INT", Integer.MAX_VALUE);
+        requireColumn(sql, found, "fence_token", "BIGINT", Long.MAX_VALUE);
+    }
+
+    private void requireColumn(Statements sql, Table found, String column, String type, long needed)
+            throws SQLException {
+        long largest = Tables.largest(sql, found, column);
+        if (largest < needed) {
+            throw new ConfigurationException("Column " + column + " of table " + table + " cannot store numbers above "
+                    + largest + ", but fencing tokens are larger. Run: " + alter(sql, column, type));
+        }
+    }
+
+    private String fill(String column) {
+        return "UPDATE " + table + " SET " + column + " = 0 WHERE " + column + " IS NULL";
+    }
+
+    private String alter(Statements sql, String column, String type) {
+        return sql.dialect()
+                .alterTable(table, List.of(sql.dialect().alterColumn(column, type + " DEFAULT 0 NOT NULL")));
+    }
+
+    private static String identifier(String field, String value, Pattern form) {
+        if (!form.matcher(value).matches()) {
             throw new IllegalArgumentException(field + " must be a plain SQL identifier, was '" + value + "'");
         }
         return value;

@@ -1,5 +1,6 @@
 package io.coordkit.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,11 +8,15 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.Servers;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -75,8 +80,7 @@ class SqlFenceTest {
 
             assertThatThrownBy(() -> fence.enter(connection, key, hold(TOKEN)))
                     .isInstanceOf(ConfigurationException.class)
-                    .satisfies(refusal -> statement.execute(
-                            String.valueOf(refusal.getMessage()).split("Run: ", 2)[1]));
+                    .satisfies(refusal -> statement.execute(remedy(refusal)));
             assertThat(fence.enter(connection, key, hold(TOKEN))).isTrue();
             assertThat(fence.enter(connection, key, hold(TOKEN))).isTrue();
             assertThat(fence.enter(connection, key, hold(TOKEN - 1))).isFalse();
@@ -84,6 +88,97 @@ class SqlFenceTest {
                     .as("no such row")
                     .isFalse();
         }
+    }
+
+    /** Returns a connection to a database with the table {@code depot.stock}, which is not in its own schema. */
+    private static Connection withDepot(String database, String fenceColumns) throws SQLException {
+        String url = switch (database) {
+            case "postgresql" -> Servers.shared().postgreSql().createDatabase("fence");
+            case "mariadb" -> SERVER.createDatabase("fence");
+            default -> Servers.shared().h2().createDatabase("fence");
+        };
+        Connection connection = DriverManager.getConnection(url);
+        run(
+                connection,
+                "CREATE SCHEMA IF NOT EXISTS depot; DROP TABLE IF EXISTS depot.stock;"
+                        + " CREATE TABLE depot.stock (store INT, sku VARCHAR(20), " + fenceColumns
+                        + ", PRIMARY KEY (store, sku));"
+                        + " INSERT INTO depot.stock (store, sku) VALUES (1, '4711'), (2, '4711')");
+        return connection;
+    }
+
+    private static void run(Connection connection, String statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements.split("; ", -1)) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mariadb", "h2"})
+    void qualifiedTableWithCompositeKey_isCheckedAndFencedByRow(String database) throws SQLException {
+        try (Connection connection = withDepot(database, "fence_era INT DEFAULT 0, fence_token INT DEFAULT 0")) {
+            SqlFence fence = new SqlFence("depot.stock", List.of("store", "sku"), 0);
+            assertThatThrownBy(() -> fence.enter(connection, List.of("1", "4711"), hold(TOKEN)))
+                    .hasMessageContaining("cannot store numbers")
+                    .satisfies(refusal -> run(connection, remedy(refusal)));
+
+            assertThat(fence.enter(connection, List.of("1", "4711"), hold(TOKEN)))
+                    .isTrue();
+            assertThat(fence.enter(connection, List.of("1", "4711"), hold(TOKEN - 1)))
+                    .isFalse();
+            assertThat(fence.enter(connection, List.of("2", "4711"), hold(TOKEN - 1)))
+                    .isTrue();
+            assertThat(fence.enter(connection, List.of("3", "4711"), hold(TOKEN)))
+                    .isFalse();
+            assertThatThrownBy(() -> fence.enter(connection, "4711", hold(TOKEN)))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mariadb", "h2"})
+    void nullInTheFence_throwsWithARemedyThatWorks(String database) throws SQLException {
+        for (String columns :
+                List.of("fence_era INT, fence_token BIGINT", "fence_era INT DEFAULT 0, fence_token BIGINT")) {
+            try (Connection connection = withDepot(database, columns)) {
+                SqlFence fence = new SqlFence("depot.stock", "store", 0);
+                assertThat(fence.enter(connection, "3", hold(TOKEN)))
+                        .as("no such row")
+                        .isFalse();
+                assertThatThrownBy(() -> fence.enter(connection, "1", hold(TOKEN)))
+                        .isInstanceOf(ConfigurationException.class)
+                        .satisfies(refusal -> run(connection, remedy(refusal)));
+
+                run(connection, "INSERT INTO depot.stock (store, sku) VALUES (3, '4711')");
+                assertThat(fence.enter(connection, "1", hold(TOKEN))).isTrue();
+                assertThat(fence.enter(connection, "3", hold(TOKEN))).isTrue();
+            }
+        }
+    }
+
+    private static String remedy(Throwable refusal) {
+        return String.valueOf(refusal.getMessage()).split("Run: ", 2)[1];
+    }
+
+    @Test
+    void autoCommit_causesOneWarning() throws SQLException {
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        try (Connection connection = connect(false, "BIGINT")) {
+            System.setErr(new PrintStream(log, true, UTF_8));
+            SqlFence fence = new SqlFence("stock", "sku", 0);
+            connection.setAutoCommit(false);
+            assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
+            assertThat(log.toString(UTF_8)).doesNotContain("was entered with auto-commit");
+            connection.setAutoCommit(true);
+            assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
+            assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(log.toString(UTF_8)).containsOnlyOnce("table stock was entered with auto-commit on");
     }
 
     @ParameterizedTest
