@@ -59,7 +59,8 @@ class SampleTest {
 
         String classPath = sample.equals("current") ? CURRENT : Released.classPathOfSample();
         assertThat(checkout(classPath, transactions, orders, INPUT.resolve("products.csv")))
-                .contains(BALANCED);
+                .as("more orders than the 40 new ones")
+                .containsPattern(BALANCED + "[0-9,]{3,} orders");
     }
 
     /**
