@@ -6,7 +6,6 @@ import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.core.internal.Conflicts;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAException;
-import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +104,7 @@ final class BranchWork<P> {
                 return repeated(call, name);
             }
             work.run(
-                    ParsedSql.sharedWith(Jdbi.open(branch.lent())),
+                    BranchHandles.on(branch.lent()).open(),
                     call,
                     reader.read(call.payload().toByteArray()));
             branch.end();

@@ -1,12 +1,9 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.TwoPhaseTransaction;
-import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.spi.TxnNames;
-import java.sql.Connection;
 import java.time.Duration;
 import javax.sql.XADataSource;
-import org.jdbi.v3.core.Handles;
 import org.jdbi.v3.core.Jdbi;
 
 /**
@@ -76,11 +73,7 @@ public record XaDatabase(
      * @throws io.coordkit.txn.TxnException if the database does not answer, or no connection becomes free in time
      */
     public static Jdbi jdbi(TwoPhaseTransaction tx, String name) {
-        Connection connection = tx.connection(name);
-        Jdbi jdbi = ParsedSql.sharedWith(Jdbi.create(() -> connection));
-        // The coordinator ends the open transaction.
-        jdbi.getConfig(Handles.class).setForceEndTransactions(false);
-        return jdbi;
+        return BranchHandles.on(tx.connection(name));
     }
 
     /** A copy with another maximum number of connections. */
