@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.Workers;
 import java.sql.SQLException;
@@ -46,7 +47,7 @@ final class AbandonedSessions implements AutoCloseable {
             try {
                 connections.run(fresh -> {
                     for (PooledXa each = abandoned.peek(); each != null; each = abandoned.peek()) {
-                        boolean ended = fresh.server().endConnection(fresh.session(), each);
+                        boolean ended = each.server().endConnection(fresh, each);
                         log.debug(
                                 "Database '{}': connection {} {}",
                                 database,

@@ -42,12 +42,14 @@ final class BranchPreparation {
         if (branch == null && readOnly.contains(xid)) {
             return new BranchReply.ReadOnly(); // the first answer was lost
         }
+        if (branch == null && prepared.contains(xid)) {
+            prepared.awaitReplicated();
+            return new BranchReply.Done();
+        }
         if (branch == null) {
-            return prepared.contains(xid)
-                    ? new BranchReply.Done()
-                    : new BranchReply.Refused(
-                            BranchReply.Code.BUSINESS,
-                            "the connection to database '" + database + "' was lost before the prepare");
+            return new BranchReply.Refused(
+                    BranchReply.Code.BUSINESS,
+                    "the connection to database '" + database + "' was lost before the prepare");
         }
         try {
             if (branch.prepare() == XaBranch.Vote.READ_ONLY) {

@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -52,7 +52,7 @@ final class BranchVotes implements AutoCloseable {
     BranchVotes(String database, BranchWork<?> work, Set<String> homes, int atOnce) {
         this.work = work;
         this.homes = Set.copyOf(homes);
-        this.threads = Workers.named("coordkit-xa-try-" + database, atOnce, QUEUE);
+        this.threads = Threads.ofOpener().pool("coordkit-xa-try-" + database, atOnce, QUEUE);
     }
 
     /** Whether the branch's work is still running, so that the branch has not voted yet. */

@@ -163,6 +163,7 @@ final class BranchWork<P> {
 
     /** The answer to a repeated prepare, for a branch that is already prepared or committed. */
     private BranchReply repeated(BranchCall call, BranchName name) {
+        database.awaitReplicated();
         return guard.hadAnotherPayload(name, call.payload()) ? anotherPayload(call) : new BranchReply.Done();
     }
 

@@ -2,9 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.StartFailure;
-import io.coordkit.sql.SqlErrors;
-import java.sql.SQLException;
 
 /** Creates the exceptions for databases that cannot be opened. Each message names the database. */
 final class DatabaseFailure {
@@ -32,8 +31,6 @@ final class DatabaseFailure {
     }
 
     private static boolean lacksRight(CoordException failure) {
-        return failure.getCause() instanceof SQLException sql
-                && SqlErrors.isRefusal(sql)
-                && !String.valueOf(sql.getSQLState()).startsWith("28"); // a wrong password
+        return Failure.of(failure) == Failure.NO_RIGHT;
     }
 }

@@ -1,9 +1,11 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Threads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -17,14 +19,23 @@ final class DatabaseOpener {
      * Opens all databases. If one of them fails, removes the names that this start has stored in the databases, and
      * throws the first failure.
      *
+     * @param schemas the settings for the schemas of Coordkit's tables, by the name of the database
      * @param logIdentity the random id of the coordinator's transaction log
      * @param opened gets each database that could be opened, by name; the caller closes them, also after a failure
      */
-    static void openAll(Collection<XaDatabase> databases, String logIdentity, Map<String, OpenDatabase> opened) {
+    static void openAll(
+            Collection<XaDatabase> databases,
+            Map<String, String> schemas,
+            String logIdentity,
+            Map<String, OpenDatabase> opened) {
+        Threads threads = Threads.ofOpener();
         List<CompletableFuture<Void>> opening = databases.stream()
                 .map(database -> CompletableFuture.runAsync(
-                        () -> opened.put(database.name(), OpenDatabase.openWhenAvailable(database, logIdentity)),
-                        task -> startDaemon(task, "coordkit-2pc-open-" + database.name())))
+                        () -> opened.put(
+                                database.name(),
+                                OpenDatabase.openWhenAvailable(
+                                        database, logIdentity, Optional.ofNullable(schemas.get(database.name())))),
+                        task -> threads.start("coordkit-2pc-open-" + database.name(), task)))
                 .toList();
         List<RuntimeException> failures = new ArrayList<>();
         for (CompletableFuture<Void> each : opening) {
@@ -38,12 +49,5 @@ final class DatabaseOpener {
             opened.values().forEach(OpenDatabase::withdrawName);
             throw failures.get(0);
         }
-    }
-
-    /** Runs a task on a daemon thread, so that a database that does not answer cannot keep the JVM from ending. */
-    private static void startDaemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 }

@@ -2,13 +2,17 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.sql.SqlErrors;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.xa.ControlConnections;
+import io.coordkit.jdbc.internal.xa.XaConnector;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import javax.sql.XAConnection;
+import java.util.Optional;
 import javax.transaction.xa.XAException;
-import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +27,8 @@ final class DatabaseRegistration {
 
     private final XaDatabase database;
     private final String user;
+    private final Optional<String> schema;
+    private final XaConnector connector;
     private volatile @Nullable Facts facts;
     /** Why the last attempt to register the database has failed. */
     private volatile @Nullable RuntimeException refused;
@@ -34,13 +40,17 @@ final class DatabaseRegistration {
      *     {@link ResourceName#owner}
      * @param isNew true if this start has stored the database's name; false if an earlier start has
      */
-    private record Facts(XaServer server, String owner, boolean isNew) {}
+    private record Facts(
+            XaServer server, Tables tables, ResourceName name, String owner, boolean isNew, boolean isSerializable) {}
 
     /**
      * @param user the group that uses the same name for the database: all coordinators on one transaction log, or all
      *     participants
+     * @param schema the setting for the schema of Coordkit's tables
      */
-    DatabaseRegistration(XaDatabase database, String user) {
+    DatabaseRegistration(XaDatabase database, String user, Optional<String> schema, XaConnector connector) {
+        this.schema = schema;
+        this.connector = connector;
         this.database = database;
         this.user = user;
     }
@@ -67,8 +77,40 @@ final class DatabaseRegistration {
     }
 
     /** @throws TxnException if the database is not registered yet */
+    void requireComplete() {
+        Facts unused = facts();
+    }
+
+    /** @throws TxnException if the database is not registered yet */
     XaServer server() {
         return facts().server();
+    }
+
+    /** Whether the data source's isolation level is SERIALIZABLE. Even the plain queries of a branch then lock rows. */
+    boolean isSerializable() {
+        return facts().isSerializable();
+    }
+
+    /** Returns one of Coordkit's tables, in the schema that was fixed at the registration. Creates and checks it. */
+    Table table(Statements sql, String name) throws SQLException {
+        return table(facts().tables(), sql, name);
+    }
+
+    private Table table(Tables tables, Statements sql, String name) throws SQLException {
+        Table table = tables.ensure(sql, name, DatabaseRegistration.class);
+        log.info("Database '{}' uses the table {}.{}", database.name(), table.schema(), name);
+        return table;
+    }
+
+    /**
+     * Waits until a failover cannot undo what this process has seen in the database. A prepare or commit that was
+     * cancelled can be seen before the standby has it. So its effect alone does not confirm it.
+     *
+     * @return true
+     */
+    boolean awaitReplicated(Statements sql) throws SQLException {
+        facts().name().awaitReplicated(sql);
+        return true;
     }
 
     /**
@@ -94,7 +136,7 @@ final class DatabaseRegistration {
         if (facts != null && facts().isNew()) {
             try {
                 connections.run(connection -> {
-                    ResourceName.remove(connection.session(), database.name(), user);
+                    facts().name().remove(connection, database.name());
                     return true;
                 });
             } catch (SQLException | TxnException e) {
@@ -122,37 +164,35 @@ final class DatabaseRegistration {
 
     private Facts register() {
         try {
-            return BoundedCall.ask(database.name(), database.answerTimeout(), this::connectAndRegister, late -> {});
+            return connector.start(this::register);
         } catch (SQLException | ConfigurationException e) {
             throw DatabaseFailure.of(database.name(), e);
         } catch (RuntimeException e) {
-            throw SqlErrors.isUnchecked(e) ? DatabaseFailure.of(database.name(), e) : e;
+            throw e.getCause() instanceof SQLException ? DatabaseFailure.of(database.name(), e) : e;
         }
     }
 
-    private Facts connectAndRegister() throws SQLException {
-        XAConnection physical = database.source().getXAConnection();
-        try {
-            Connection connection = physical.getConnection();
-            if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
-                throw new ConfigurationException("Database '" + database.name() + "' uses isolation READ UNCOMMITTED,"
-                        + " where a transaction can read changes that are rolled back later. Set READ COMMITTED or"
-                        + " higher");
-            }
-            XaServer server = XaServer.of(connection, database);
-            server.check(connection, database.name());
-            boolean isNew = ResourceName.claim(connection, database.name(), user);
-            String owner = ResourceName.owner(connection, user);
-            requireRecovery(server, physical.getXAResource(), connection);
-            return new Facts(server, owner, isNew);
-        } finally {
-            physical.close();
+    private Facts register(XaSession session) throws SQLException {
+        int isolation = session.connection().getTransactionIsolation();
+        if (isolation == Connection.TRANSACTION_READ_UNCOMMITTED) {
+            throw new ConfigurationException("Database '" + database.name() + "' uses isolation READ UNCOMMITTED,"
+                    + " where a transaction can read changes that are rolled back later. Set READ COMMITTED or"
+                    + " higher");
         }
+        XaServer server = XaServer.of(session, database);
+        server.check(session, database.name());
+        Tables tables = Tables.of(session, schema);
+        ResourceName name =
+                new ResourceName(table(tables, session, ResourceName.TABLE), server.schemaName(session), user);
+        boolean isNew = name.claim(session, database.name());
+        String owner = name.owner(session);
+        requireRecovery(server, session);
+        return new Facts(server, tables, name, owner, isNew, isolation == Connection.TRANSACTION_SERIALIZABLE);
     }
 
-    private void requireRecovery(XaServer server, XAResource xa, Connection connection) throws SQLException {
+    private void requireRecovery(XaServer server, XaSession session) throws SQLException {
         try {
-            server.inDoubt(xa, connection);
+            server.inDoubt(session);
         } catch (XAException e) {
             if (e.errorCode == XAException.XAER_RMFAIL) {
                 throw DatabaseFailure.of(database.name(), e);

@@ -1,21 +1,19 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.sql.CommitDurability;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.core.internal.sql.SqlStatements;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import javax.sql.XAConnection;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
@@ -35,17 +33,14 @@ final class H2Xa implements XaServer {
     private final AtomicLong connections = new AtomicLong();
 
     @Override
-    public void check(Connection connection, String resource) throws SQLException {
-        CommitDurability.require(connection);
-        String url = connection.getMetaData().getURL();
+    public void check(Statements sql, String resource) throws SQLException {
+        String url = sql.connection().getMetaData().getURL();
         if (url.startsWith("jdbc:h2:tcp:") || url.startsWith("jdbc:h2:ssl:")) {
             throw new ConfigurationException(
                     "Database '" + resource + "' is on an H2 server, which rolls back prepared branches"
                             + " when it loses its client. Use embedded H2, MySQL or MariaDB");
         }
-        if (XaServer.strings(
-                        connection,
-                        "SELECT 1 FROM INFORMATION_SCHEMA.USERS WHERE USER_NAME = CURRENT_USER AND IS_ADMIN")
+        if (sql.first(row -> true, "SELECT 1 FROM INFORMATION_SCHEMA.USERS WHERE USER_NAME = CURRENT_USER AND IS_ADMIN")
                 .isEmpty()) {
             throw new ConfigurationException("Database '" + resource + "' does not let this account list or commit"
                     + " prepared branches. Use an administrator of H2, or run ALTER USER ... ADMIN TRUE");
@@ -53,16 +48,29 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public PooledXa open(XAConnection physical) throws SQLException {
+    public Optional<String> schemaName(Statements sql) {
+        return Optional.empty();
+    }
+
+    @Override
+    public String randomOrder() {
+        return "RAND()";
+    }
+
+    @Override
+    public XaGuard guard(OpenDatabase database, Table table) {
+        return new XaGuard(database, table);
+    }
+
+    @Override
+    public boolean startShowsLoss() {
+        return false;
+    }
+
+    @Override
+    public PooledXa open(XaSession session) {
         // H2 has no numbers for connections that recovery could use, so those of this process are counted.
-        return new PooledXa(
-                this,
-                physical,
-                physical.getXAResource(),
-                physical.getConnection(),
-                connections.incrementAndGet(),
-                "",
-                "");
+        return new PooledXa(this, session, session.xa(), session.connection(), connections.incrementAndGet(), "", "");
     }
 
     /** False, because closing a connection waits until its statement has ended. */
@@ -72,7 +80,7 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public boolean endConnection(Connection connection, PooledXa other) {
+    public boolean endConnection(Statements sql, PooledXa other) {
         return false;
     }
 
@@ -92,17 +100,14 @@ final class H2Xa implements XaServer {
     public void restoreRole(PooledXa connection, boolean sessionChanged) {}
 
     @Override
-    public void reset(Connection connection, boolean readOnly) {}
+    public void reset(Statements sql, boolean readOnly) {}
 
     /**
      * Whether the branch has changed or locked rows. H2 treats the locks of {@code SELECT ... FOR UPDATE} as changes.
      */
     @Override
-    public boolean hasChanged(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT TRANSACTION_ID() IS NOT NULL")) {
-            return rows.next() && rows.getBoolean(1);
-        }
+    public boolean hasChanged(Statements sql) throws SQLException {
+        return sql.one(row -> row.getBoolean(1), "SELECT TRANSACTION_ID() IS NOT NULL");
     }
 
     /** A branch and its name in H2. The name is {@code XID|format|qualifier|gid}, with the last two parts in Base64. */
@@ -120,33 +125,25 @@ final class H2Xa implements XaServer {
         }
     }
 
-    private static List<Named> named(Connection connection) throws SQLException {
-        List<Named> found = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT TRANSACTION_NAME FROM INFORMATION_SCHEMA.IN_DOUBT WHERE"
-                        + " TRANSACTION_STATE = 'IN_DOUBT'")) {
-            while (rows.next()) {
-                Named.parse(rows.getString(1)).ifPresent(found::add);
-            }
-        }
-        return found;
+    private static Stream<Named> named(Statements sql) throws SQLException {
+        String query = "SELECT TRANSACTION_NAME FROM INFORMATION_SCHEMA.IN_DOUBT WHERE TRANSACTION_STATE = 'IN_DOUBT'";
+        return sql.list(row -> Named.parse(row.getString(1)), query).stream().flatMap(Optional::stream);
     }
 
     @Override
-    public List<BranchXid> inDoubt(XAResource xa, Connection connection) throws SQLException {
-        return named(connection).stream().map(Named::xid).toList();
+    public List<BranchXid> inDoubt(XaSession session) throws SQLException {
+        return named(session).map(Named::xid).toList();
     }
 
     @Override
-    public boolean end(XAResource xa, Connection connection, BranchXid xid, boolean commit) throws SQLException {
-        Optional<Named> known = named(connection).stream()
-                .filter(each -> each.xid().equals(xid))
-                .findFirst();
+    public boolean end(XaSession session, BranchXid xid, boolean commit) throws SQLException {
+        Optional<Named> known =
+                named(session).filter(each -> each.xid().equals(xid)).findFirst();
         if (known.isEmpty()) {
             return false;
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute((commit ? "COMMIT" : "ROLLBACK") + " TRANSACTION \""
+        try {
+            session.execute((commit ? "COMMIT" : "ROLLBACK") + " TRANSACTION \""
                     + known.get().name() + '"');
             return true;
         } catch (SQLException e) {
@@ -163,7 +160,7 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public boolean endHolder(Connection connection, BranchXid xid) {
+    public boolean endHolder(Statements sql, BranchXid xid) {
         return false;
     }
 

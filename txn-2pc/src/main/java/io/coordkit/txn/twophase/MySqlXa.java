@@ -2,19 +2,17 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.DriverSession;
-import io.coordkit.sql.CommitDurability;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.core.internal.sql.SqlStatements;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -41,35 +39,31 @@ final class MySqlXa implements XaServer {
             Pattern.compile("^(SET(?! STATEMENT)|USE|PREPARE|CREATE .*TEMPORARY)\\b|:=|\\bINTO ?@");
 
     private final Duration idleTimeout;
-    private final Duration answerTimeout;
     private final boolean isMariaDb;
 
-    private MySqlXa(Duration idleTimeout, Duration answerTimeout, boolean isMariaDb) {
+    private MySqlXa(Duration idleTimeout, boolean isMariaDb) {
         this.idleTimeout = idleTimeout;
-        this.answerTimeout = answerTimeout;
         this.isMariaDb = isMariaDb;
     }
 
-    static MySqlXa of(Connection connection, XaDatabase database) throws SQLException {
-        String version = connection.getMetaData().getDatabaseProductVersion();
-        return new MySqlXa(database.idleTimeout(), database.answerTimeout(), version.contains("MariaDB"));
+    static MySqlXa of(Statements sql, XaDatabase database) throws SQLException {
+        String version = sql.connection().getMetaData().getDatabaseProductVersion();
+        return new MySqlXa(database.idleTimeout(), version.contains("MariaDB"));
     }
 
     @Override
-    public void check(Connection connection, String resource) throws SQLException {
-        XaServer.warnWithoutLimit(connection, resource);
-        DriverSession.requireLasting(connection, resource);
-        CommitDurability.require(connection);
-        List<String> engines = XaServer.strings(
-                connection, "SELECT engine FROM information_schema.engines WHERE xa = 'YES' AND support <> 'NO'");
-        String standard =
-                XaServer.strings(connection, "SELECT @@default_storage_engine").get(0);
+    public void check(Statements sql, String resource) throws SQLException {
+        DriverSession.requireLasting(sql.connection(), resource);
+        List<String> engines = sql.list(
+                row -> row.getString(1),
+                "SELECT engine FROM information_schema.engines WHERE xa = 'YES' AND support <> 'NO'");
+        String standard = sql.one(row -> row.getString(1), "SELECT @@default_storage_engine");
         if (engines.stream().noneMatch(standard::equalsIgnoreCase)) {
             throw new ConfigurationException("Database '" + resource + "' creates tables in the engine " + standard
                     + ", which does not support XA. Set default_storage_engine to one of " + engines);
         }
-        List<String> without = XaServer.strings(
-                connection,
+        List<String> without = sql.list(
+                row -> row.getString(1),
                 "SELECT CONCAT(table_name, ' (', engine, ')') FROM information_schema.tables WHERE table_schema ="
                         + " SCHEMA() AND table_type = 'BASE TABLE' AND engine NOT IN (SELECT engine FROM"
                         + " information_schema.engines WHERE xa = 'YES') ORDER BY table_name LIMIT 10");
@@ -81,27 +75,40 @@ final class MySqlXa implements XaServer {
         }
     }
 
+    /** The URL may spell the name with other upper-case and lower-case letters, or have none. */
     @Override
-    public PooledXa open(XAConnection physical) throws SQLException {
-        Connection connection = physical.getConnection();
+    public Optional<String> schemaName(Statements sql) throws SQLException {
+        return sql.first(
+                row -> String.valueOf(row.getString(1)),
+                "SELECT IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))");
+    }
+
+    @Override
+    public String randomOrder() {
+        return "RAND()";
+    }
+
+    @Override
+    public XaGuard guard(OpenDatabase database, Table table) {
+        return new XaGuard(database, table);
+    }
+
+    @Override
+    public PooledXa open(XaSession session) throws SQLException {
         String token = UUID.randomUUID().toString();
-        XaServer.limitAnswers(connection, answerTimeout);
-        XaServer.execute(connection, "SET SESSION wait_timeout = " + idleTimeout.toSeconds());
-        try (PreparedStatement query = connection.prepareStatement("SELECT CONNECTION_ID(), GET_LOCK(CONCAT('"
-                + LOCK_PREFIX + "', CONNECTION_ID()), 0), GET_LOCK(?, 0), CURRENT_ROLE()")) {
-            query.setString(1, LOCK_PREFIX + token);
-            try (ResultSet rows = query.executeQuery()) {
-                rows.next();
-                return new PooledXa(
+        session.execute("SET SESSION wait_timeout = " + idleTimeout.toSeconds());
+        return session.one(
+                row -> new PooledXa(
                         this,
-                        physical,
-                        physical.getXAResource(),
-                        connection,
-                        rows.getLong(1),
+                        session,
+                        session.xa(),
+                        session.connection(),
+                        row.getLong(1),
                         token,
-                        "SET ROLE " + quoted(rows.getString(4)));
-            }
-        }
+                        "SET ROLE " + quoted(row.getString(2))),
+                "SELECT CONNECTION_ID(), CURRENT_ROLE(), GET_LOCK(CONCAT('" + LOCK_PREFIX
+                        + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
+                LOCK_PREFIX + token);
     }
 
     /** MySQL reports roles in the form that a statement needs. MariaDB reports a plain name, or null. */
@@ -118,8 +125,8 @@ final class MySqlXa implements XaServer {
     }
 
     @Override
-    public boolean endConnection(Connection connection, PooledXa other) throws SQLException {
-        return kill(connection, other.number(), LOCK_PREFIX + other.token());
+    public boolean endConnection(Statements sql, PooledXa other) throws SQLException {
+        return kill(sql, other.number(), LOCK_PREFIX + other.token());
     }
 
     @Override
@@ -143,25 +150,35 @@ final class MySqlXa implements XaServer {
     @Override
     public void restoreRole(PooledXa connection, boolean sessionChanged) throws SQLException {
         if (sessionChanged) {
-            XaServer.execute(connection.session(), connection.ownRole());
+            connection.session().execute(connection.ownRole());
         }
     }
 
     @Override
-    public void reset(Connection connection, boolean readOnly) throws SQLException {
+    public void reset(Statements sql, boolean readOnly) throws SQLException {
         if (readOnly) {
-            setReadOnly(connection, false);
+            setReadOnly(sql, false);
         }
     }
 
-    private static void setReadOnly(Connection connection, boolean readOnly) throws SQLException {
+    private static void setReadOnly(Statements sql, boolean readOnly) throws SQLException {
         // The driver's setReadOnly would not work, because it assumes that MariaDB does not support this.
-        XaServer.execute(connection, "SET SESSION TRANSACTION READ " + (readOnly ? "ONLY" : "WRITE"));
+        sql.execute("SET SESSION TRANSACTION READ " + (readOnly ? "ONLY" : "WRITE"));
     }
 
     @Override
-    public boolean hasChanged(Connection connection) {
+    public boolean hasChanged(Statements sql) {
         return false;
+    }
+
+    @Override
+    public List<BranchXid> inDoubt(XaSession session) throws XAException {
+        return XaServer.recover(session.xa());
+    }
+
+    @Override
+    public boolean end(XaSession session, BranchXid xid, boolean commit) throws XAException {
+        return XaServer.endBy(session.xa(), xid, commit);
     }
 
     /**
@@ -176,24 +193,19 @@ final class MySqlXa implements XaServer {
     }
 
     @Override
-    public boolean endHolder(Connection connection, BranchXid xid) throws SQLException {
-        return kill(connection, xid.connection(), LOCK_PREFIX + xid.connection());
+    public boolean endHolder(Statements sql, BranchXid xid) throws SQLException {
+        return kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
     }
 
     /**
      * Ends the connection with that number if it holds the named lock. Returns false if there is no such connection.
      */
-    private static boolean kill(Connection connection, long number, String lock) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT IS_USED_LOCK(?)")) {
-            query.setString(1, lock);
-            try (ResultSet rows = query.executeQuery()) {
-                if (!rows.next() || rows.getLong(1) != number) {
-                    return false;
-                }
-            }
+    private static boolean kill(Statements sql, long number, String lock) throws SQLException {
+        if (sql.one(row -> row.getLong(1), "SELECT IS_USED_LOCK(?)", lock) != number) {
+            return false;
         }
-        try (Statement kill = connection.createStatement()) {
-            kill.execute("KILL " + number);
+        try {
+            sql.execute("KILL " + number);
             return true;
         } catch (SQLException e) {
             if (e.getErrorCode() == NO_SUCH_CONNECTION) {

@@ -53,7 +53,7 @@ final class OnePhase {
     private OnePhaseOutcomes of(OpenDatabase database) throws SQLException {
         OnePhaseOutcomes ready = outcomes.get(database);
         if (ready == null) {
-            ready = database.ask(OnePhaseOutcomes::open);
+            ready = OnePhaseOutcomes.open(database);
             outcomes.put(database, ready);
         }
         return ready;
@@ -99,7 +99,9 @@ final class OnePhase {
     private TxnStatus abort(OpenDatabase database, String gid, String reason) {
         return ask(database, gid, () -> {
             OnePhaseOutcomes rows = of(database);
-            return database.ask(connection -> rows.abort(connection, gid, reason));
+            TxnStatus outcome = database.ask(sql -> rows.abort(sql, gid, reason));
+            database.awaitReplicated();
+            return outcome;
         });
     }
 
@@ -158,13 +160,20 @@ final class OnePhase {
     private Optional<TxnStatus> stored(OpenDatabase database, String gid) {
         return ask(database, gid, () -> {
             OnePhaseOutcomes rows = of(database);
-            return database.ask(connection -> rows.find(connection, gid));
+            Optional<TxnStatus> outcome = database.ask(sql -> rows.find(sql, gid));
+            if (outcome.isPresent()) {
+                database.awaitReplicated();
+            }
+            return outcome;
         });
     }
 
     /** Whether the branch's database has stored an outcome of an earlier run of the same transaction. */
     boolean hasOutcome(OpenDatabase database, XaBranch branch) {
         String gid = branch.xid().gid();
+        if (database.isSerializable()) { // a query in the branch would lock the table's rows until phase two
+            return stored(database, gid).isPresent();
+        }
         try {
             branch.finishBody();
             return of(database).find(branch.session(), gid).isPresent();
@@ -200,7 +209,7 @@ final class OnePhase {
     void purge(Duration retention) {
         outcomes.forEach((database, rows) -> {
             try {
-                int purged = database.ask(connection -> rows.purge(connection, retention));
+                int purged = database.ask(sql -> rows.purge(sql, retention));
                 log.debug("{} old outcomes were deleted from database '{}'", purged, database.name());
             } catch (SQLException | RuntimeException e) { // drivers may throw any kind
                 log.warn(

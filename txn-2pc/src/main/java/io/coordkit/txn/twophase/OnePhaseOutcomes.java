@@ -1,18 +1,16 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.OldRows;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.Decision;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,43 +21,51 @@ import java.util.Optional;
 final class OnePhaseOutcomes {
     private static final String TABLE = "coordkit_xa_outcome";
 
-    private final DatabaseKind dialect;
+    private final Table table;
 
-    private OnePhaseOutcomes(DatabaseKind dialect) {
-        this.dialect = dialect;
+    private OnePhaseOutcomes(Table table) {
+        this.table = table;
     }
 
-    static OnePhaseOutcomes open(Connection connection) throws SQLException {
-        SqlSchema.ensure(connection, TABLE, OnePhaseOutcomes.class);
-        return new OnePhaseOutcomes(DatabaseKind.of(connection));
+    static OnePhaseOutcomes open(OpenDatabase database) throws SQLException {
+        return new OnePhaseOutcomes(database.table(TABLE));
     }
 
     /** Stores a commit. Returns false if this database already has an outcome for the transaction. */
-    boolean commit(Connection connection, String gid) throws SQLException {
-        return insert(connection, gid, true, "");
+    boolean commit(Statements sql, String gid) throws SQLException {
+        return insert(sql, gid, true, "");
     }
 
     /**
      * Stores an abort, unless this database already has an outcome for the transaction. Returns the outcome. If a
      * commit is under way, waits for it.
      */
-    TxnStatus abort(Connection connection, String gid, String reason) throws SQLException {
-        insert(connection, gid, false, reason);
-        return find(connection, gid)
-                .orElseThrow(() -> new SQLException(
-                        "The outcome of transaction '" + gid + "' was" + " deleted while it was read"));
+    TxnStatus abort(Statements sql, String gid, String reason) throws SQLException {
+        String shortened = Decision.abort(reason).reason();
+        try {
+            insert(sql, gid, false, shortened);
+        } catch (SQLException e) {
+            if (Failure.of(e) != Failure.UNSTORABLE_TEXT) {
+                throw e;
+            }
+            insert(sql, gid, false, shortened.replaceAll("[^\\p{ASCII}]", "?"));
+        }
+        return find(sql, gid)
+                .orElseThrow(() ->
+                        new SQLException("The outcome of transaction '" + gid + "' was deleted while it was read"));
     }
 
-    private boolean insert(Connection connection, String gid, boolean committed, String reason) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + TABLE
-                + " (gid, committed, reason, decided_ms) VALUES (?, ?, ?, " + dialect.nowMillis() + ")")) {
-            insert.setString(1, gid);
-            insert.setInt(2, committed ? 1 : 0);
-            insert.setString(3, committed ? "" : Decision.abort(reason).reason()); // shortened if it is too long
-            insert.executeUpdate();
+    private boolean insert(Statements sql, String gid, boolean committed, String reason) throws SQLException {
+        try {
+            sql.update(
+                    "INSERT INTO " + table + " (gid, committed, reason, decided_ms) VALUES (?, ?, ?, "
+                            + sql.dialect().nowMillis() + ")",
+                    gid,
+                    committed ? 1 : 0,
+                    reason);
             return true;
         } catch (SQLException e) {
-            if (SqlErrors.isDuplicateKey(e)) {
+            if (Failure.of(e) == Failure.DUPLICATE_KEY) {
                 return false;
             }
             throw e;
@@ -67,24 +73,22 @@ final class OnePhaseOutcomes {
     }
 
     /** Returns the transaction's outcome; empty if this database has none. */
-    Optional<TxnStatus> find(Connection connection, String gid) throws SQLException {
-        try (PreparedStatement query =
-                connection.prepareStatement("SELECT committed, reason, decided_ms FROM " + TABLE + " WHERE gid = ?")) {
-            query.setString(1, gid);
-            try (ResultSet rows = query.executeQuery()) {
-                if (!rows.next()) {
-                    return Optional.empty();
-                }
-                TxnState state = rows.getInt(1) == 1 ? TxnState.COMMITTED : TxnState.ABORTED;
-                Instant decided = Instant.ofEpochMilli(rows.getLong(3));
-                return Optional.of(new TxnStatus(gid, state, rows.getString(2), decided, false, ""));
-            }
-        }
+    Optional<TxnStatus> find(Statements sql, String gid) throws SQLException {
+        return sql.first(
+                row -> new TxnStatus(
+                        gid,
+                        row.getInt(1) == 1 ? TxnState.COMMITTED : TxnState.ABORTED,
+                        row.getString(2),
+                        Instant.ofEpochMilli(row.getLong(3)),
+                        false,
+                        ""),
+                "SELECT committed, reason, decided_ms FROM " + table + " WHERE gid = ?",
+                gid);
     }
 
     /** Deletes outcomes that are older than the retention, and returns how many. */
-    int purge(Connection connection, Duration retention) throws SQLException {
-        return new OldRows(dialect, TABLE, "gid")
-                .deleteAll(connection, "decided_ms < " + dialect.nowMillis() + " - ?", retention.toMillis());
+    int purge(Statements sql, Duration retention) throws SQLException {
+        String old = "decided_ms < " + sql.dialect().nowMillis() + " - ?";
+        return new OldRows(table, List.of("gid"), old, List.of(retention.toMillis())).deleteAll(sql);
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -22,11 +23,12 @@ final class OpenBranches {
 
     private final String database;
     private final DatabaseRegistration registration;
-    private final XaPool pool;
+    private final XaPool<PooledXa> pool;
     private final AbandonedSessions abandoned;
     private final ConcurrentMap<BranchXid, XaBranch> open = new ConcurrentHashMap<>();
 
-    OpenBranches(String database, DatabaseRegistration registration, XaPool pool, AbandonedSessions abandoned) {
+    OpenBranches(
+            String database, DatabaseRegistration registration, XaPool<PooledXa> pool, AbandonedSessions abandoned) {
         this.database = database;
         this.registration = registration;
         this.pool = pool;
@@ -44,11 +46,12 @@ final class OpenBranches {
      * another one, because the pool does not check all connections.
      */
     XaBranch begin(Naming naming, boolean readOnly) {
+        registration.requireComplete();
         PooledXa connection = pool.borrow();
         try {
             return begin(connection, naming, readOnly);
         } catch (XAException | SQLException e) {
-            boolean isLost = !connection.isValid();
+            boolean isLost = !connection.session().isValid();
             pool.discard(connection);
             if (!isLost) {
                 throw notBegun(e);

@@ -2,13 +2,20 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.xa.ControlConnections;
+import io.coordkit.jdbc.internal.xa.XaConnector;
+import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
-import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +37,10 @@ final class OpenDatabase implements BranchEndpoint {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
     private static final int QUEUE = 100_000;
 
+    /** With a strict isolation level, even single statements may fail because of others. */
+    private static final Repeats AFTER_CONFLICT =
+            Repeats.afterFailures(Duration.ofSeconds(2), Failure.CONFLICT::equals);
+
     private final String name;
     private final DatabaseRegistration registration;
     private final ControlConnections connections;
@@ -40,17 +51,27 @@ final class OpenDatabase implements BranchEndpoint {
     private final BranchCompletion completion;
     private final ThreadPoolExecutor workers;
 
-    private OpenDatabase(XaDatabase database, String user) {
+    private OpenDatabase(XaDatabase database, String user, Optional<String> schema) {
         this.name = database.name();
-        this.registration = new DatabaseRegistration(database, user);
-        XaConnector connector = new XaConnector(database, registration::server);
+        XaConnector connector = new XaConnector(name, database.source(), database.answerTimeout());
+        this.registration = new DatabaseRegistration(database, user, schema, connector);
         this.connections = new ControlConnections(connector);
         this.abandoned = new AbandonedSessions(name, connections);
-        this.open = new OpenBranches(name, registration, new XaPool(connector), abandoned);
+        XaPool<PooledXa> pool = new XaPool<>(
+                connector,
+                session -> registration.server().open(session),
+                database.maxConnections(),
+                database.patience());
+        this.open = new OpenBranches(name, registration, pool, abandoned);
         this.prepared = new PreparedBranches(name, registration, connections);
         this.preparation = new BranchPreparation(name, open, prepared);
         this.completion = new BranchCompletion(name, registration, open, prepared);
-        this.workers = Workers.named("coordkit-xa-" + name, database.maxConnections(), QUEUE);
+        this.workers = Threads.ofOpener().pool("coordkit-xa-" + name, database.maxConnections(), QUEUE);
+    }
+
+    /** Opens a database whose tables are where its connections find them. */
+    static OpenDatabase open(XaDatabase database, String user) {
+        return open(database, user, Optional.empty());
     }
 
     /**
@@ -58,11 +79,12 @@ final class OpenDatabase implements BranchEndpoint {
      *
      * @param user the group that uses the same name for the database: all coordinators on one transaction log, or all
      *     participants
+     * @param schema the setting for the schema of Coordkit's tables
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      * @throws BackendUnreachableException if the database does not answer
      */
-    static OpenDatabase open(XaDatabase database, String user) {
-        OpenDatabase opened = new OpenDatabase(database, user);
+    static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema);
         try {
             opened.register();
             return opened;
@@ -78,8 +100,8 @@ final class OpenDatabase implements BranchEndpoint {
      *
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      */
-    static OpenDatabase openWhenAvailable(XaDatabase database, String user) {
-        OpenDatabase opened = new OpenDatabase(database, user);
+    static OpenDatabase openWhenAvailable(XaDatabase database, String user, Optional<String> schema) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema);
         try {
             opened.register();
         } catch (BackendUnreachableException e) {
@@ -111,6 +133,26 @@ final class OpenDatabase implements BranchEndpoint {
 
     String name() {
         return name;
+    }
+
+    /** @throws TxnException if the database is not registered yet */
+    XaServer server() {
+        return registration.server();
+    }
+
+    /** Whether the plain queries of a branch lock rows. See {@link DatabaseRegistration#isSerializable}. */
+    boolean isSerializable() {
+        return registration.isSerializable();
+    }
+
+    /** Returns one of Coordkit's tables. Creates it if it does not exist, and checks it. */
+    Table table(String table) throws SQLException {
+        return ask(sql -> registration.table(sql, table));
+    }
+
+    /** Call this before the answer that an earlier write has succeeded. See {@link PreparedBranches#awaitReplicated}. */
+    void awaitReplicated() {
+        prepared.awaitReplicated();
     }
 
     /** Whether the branch belongs to this coordinator or participant. See {@link DatabaseRegistration#isOurs}. */
@@ -237,12 +279,13 @@ final class OpenDatabase implements BranchEndpoint {
     /** A query on one connection of the database. */
     @FunctionalInterface
     interface Question<T> {
-        T ask(Connection connection) throws SQLException;
+        T ask(Statements sql) throws SQLException;
     }
 
-    /** Runs a query on a connection that has no branch. */
+    /** Runs a query on a connection that has no branch. Repeats it after a conflict with another transaction. */
     <T> T ask(Question<T> question) throws SQLException {
-        return connections.run(free -> question.ask(free.session()));
+        registration.requireComplete();
+        return connections.run(free -> AFTER_CONFLICT.run(attempt -> question.ask(free)));
     }
 
     /** Closes the connections, see {@link OpenBranches#close}. Prepared branches stay prepared. */

@@ -101,7 +101,11 @@ final class ParticipantCompletion {
      * already committed.
      */
     private BranchReply committed(BranchCall call, BranchName name) {
-        if (readOnly || guard.isDone(name)) {
+        if (readOnly) {
+            return new BranchReply.Done();
+        }
+        if (guard.isDone(name)) {
+            database.awaitReplicated();
             return new BranchReply.Done();
         }
         if (call.deadline().plus(retention).isBefore(Instant.now())) {

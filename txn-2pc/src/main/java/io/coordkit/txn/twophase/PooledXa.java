@@ -1,14 +1,15 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.jdbc.internal.xa.XaPool;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.concurrent.Executor;
-import javax.sql.XAConnection;
 import javax.transaction.xa.XAResource;
 
 /**
  * A database connection on which XA branches run, one after the other.
  *
+ * @param xa the session's XA resource, or a wrapper that corrects its driver
+ * @param forBody the session's connection, or such a wrapper
  * @param number the number of the connection, by which {@link XaServer#endHolder} finds it; after a restart, the server
  *     may give the same number to another connection
  * @param token a random text that no other connection has, for {@link XaServer#endConnection}; empty if the server
@@ -18,41 +19,15 @@ import javax.transaction.xa.XAResource;
  */
 record PooledXa(
         XaServer server,
-        XAConnection physical,
+        XaSession session,
         XAResource xa,
-        Connection session,
+        Connection forBody,
         long number,
         String token,
-        String ownRole) {
-    private static final int VALIDATION_SECONDS = 2;
-
-    boolean isValid() {
-        try {
-            return session.isValid(VALIDATION_SECONDS);
-        } catch (SQLException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Closes the connection at once, even if a statement is running. H2 cannot do that, and waits for the statement.
-     */
-    void abort(Executor threads) {
-        threads.execute(() -> {
-            try {
-                session.abort(Runnable::run);
-            } catch (SQLException e) {
-                // It is closed in any case.
-            }
-            close();
-        });
-    }
-
-    void close() {
-        try {
-            physical.close();
-        } catch (SQLException e) {
-            // The connection is not used again.
-        }
+        String ownRole)
+        implements XaPool.Member {
+    @Override
+    public boolean startShowsLoss() {
+        return server.startShowsLoss();
     }
 }

@@ -1,10 +1,8 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.Statements;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,16 +19,12 @@ final class PostgresPrepared {
     private PostgresPrepared() {}
 
     /** Returns each prepared branch of Coordkit with the account that it belongs to. */
-    static Map<BranchXid, String> accounts(Connection connection) throws SQLException {
+    static Map<BranchXid, String> accounts(Statements sql) throws SQLException {
         Map<BranchXid, String> accounts = new LinkedHashMap<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(
-                        "SELECT gid, owner FROM pg_catalog.pg_prepared_xacts WHERE database = current_database()")) {
-            while (rows.next()) {
-                String account = String.valueOf(rows.getString("owner"));
-                parse(rows.getString("gid")).ifPresent(xid -> accounts.put(xid, account));
-            }
-        }
+        sql.list(
+                        row -> Map.entry(row.getString("gid"), String.valueOf(row.getString("owner"))),
+                        "SELECT gid, owner FROM pg_catalog.pg_prepared_xacts WHERE database = current_database()")
+                .forEach(branch -> parse(branch.getKey()).ifPresent(xid -> accounts.put(xid, branch.getValue())));
         return accounts;
     }
 

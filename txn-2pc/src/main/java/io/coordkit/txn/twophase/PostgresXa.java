@@ -1,18 +1,17 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.sql.CommitDurability;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.core.internal.sql.SqlStatements;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.slf4j.Logger;
@@ -40,20 +39,17 @@ final class PostgresXa implements XaServer {
             + " set_config(''synchronous_commit'', %L, TRUE) END', session_user, current_setting('role'),"
             + " current_setting('synchronous_commit'))";
 
-    private final Duration answerTimeout;
     private final String limits;
 
-    private PostgresXa(Duration answerTimeout, String limits) {
-        this.answerTimeout = answerTimeout;
+    private PostgresXa(String limits) {
         this.limits = limits;
     }
 
-    static PostgresXa of(Connection connection, XaDatabase database) {
+    static PostgresXa of(Statements sql, XaDatabase database) {
         String limits = "SET LOCAL idle_in_transaction_session_timeout = "
                 + database.idleTimeout().toMillis();
         return new PostgresXa(
-                database.answerTimeout(),
-                noticesClosedConnections(connection)
+                noticesClosedConnections(sql)
                         ? limits + "; SET LOCAL client_connection_check_interval = 1000"
                         : limits);
     }
@@ -62,9 +58,9 @@ final class PostgresXa implements XaServer {
      * Whether the server can end a statement whose connection is closed. PostgreSQL 13 and servers on Windows cannot,
      * and keep the statement's locks until it has ended.
      */
-    private static boolean noticesClosedConnections(Connection connection) {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT set_config('client_connection_check_interval', '1000', TRUE)");
+    private static boolean noticesClosedConnections(Statements sql) {
+        try {
+            sql.execute("SELECT set_config('client_connection_check_interval', '1000', TRUE)");
             return true;
         } catch (SQLException e) {
             return false;
@@ -72,40 +68,48 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
-    public void check(Connection connection, String resource) throws SQLException {
-        XaServer.warnWithoutLimit(connection, resource);
-        CommitDurability.require(connection);
-        if (connection.isReadOnly()) {
+    public void check(Statements sql, String resource) throws SQLException {
+        if (sql.connection().isReadOnly()) {
             throw new ConfigurationException("The data source of database '" + resource + "' is read-only, so its"
                     + " driver would report prepared branches as ended. Remove readOnly=true from it. For work that"
                     + " only reads, call readOnly(...) on the transaction or on the participant's builder");
         }
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SHOW max_prepared_transactions")) {
-            rows.next();
-            int prepared = rows.getInt(1);
-            if (prepared == 0) {
-                throw new ConfigurationException("Database '" + resource + "' does not allow prepared transactions,"
-                        + " which two-phase commits need. Set max_prepared_transactions in the server's configuration"
-                        + " to the number of transactions that all coordinators and participants run at the same time,"
-                        + " for example 100, and restart the server");
-            }
-            log.info("Database '{}' allows {} prepared transactions at the same time", resource, prepared);
+        int prepared = sql.one(row -> row.getInt(1), "SHOW max_prepared_transactions");
+        if (prepared == 0) {
+            throw new ConfigurationException("Database '" + resource + "' does not allow prepared transactions,"
+                    + " which two-phase commits need. Set max_prepared_transactions in the server's configuration"
+                    + " to the number of transactions that all coordinators and participants run at the same time,"
+                    + " for example 100, and restart the server");
         }
+        log.info("Database '{}' allows {} prepared transactions at the same time", resource, prepared);
     }
 
     @Override
-    public PooledXa open(XAConnection physical) throws SQLException {
-        Connection session = PostgresXaSession.around(physical.getConnection());
-        XaServer.limitAnswers(session, answerTimeout);
-        return new PooledXa(
-                this,
-                physical,
-                new PostgresXaResource(physical.getXAResource()),
-                session,
-                0,
-                "",
-                XaServer.strings(session, OWN_ROLE).get(0));
+    public Optional<String> schemaName(Statements sql) throws SQLException {
+        return sql.first(
+                row -> String.valueOf(row.getString(1)), "SELECT current_database() || '.' || current_schema()");
+    }
+
+    @Override
+    public String randomOrder() {
+        return "RANDOM()";
+    }
+
+    @Override
+    public XaGuard guard(OpenDatabase database, Table table) {
+        return new PostgresXaGuard(database, table);
+    }
+
+    @Override
+    public boolean startShowsLoss() {
+        return false;
+    }
+
+    @Override
+    public PooledXa open(XaSession session) throws SQLException {
+        String ownRole = session.one(row -> row.getString(1), OWN_ROLE);
+        Connection forBody = PostgresXaSession.around(session.connection());
+        return new PooledXa(this, session, new PostgresXaResource(session), forBody, 0, "", ownRole);
     }
 
     /** False, because the server itself notices a closed connection. */
@@ -115,16 +119,16 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
-    public boolean endConnection(Connection connection, PooledXa other) {
+    public boolean endConnection(Statements sql, PooledXa other) {
         return false;
     }
 
     @Override
     public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
-        connection.session().setAutoCommit(false); // otherwise the driver refuses large objects
+        connection.forBody().setAutoCommit(false); // otherwise the driver refuses large objects
         connection.xa().start(xid, XAResource.TMNOFLAGS);
         // The driver's setReadOnly would leave the branch prepared, although its vote says that it has ended.
-        XaServer.execute(connection.session(), readOnly ? limits + "; SET TRANSACTION READ ONLY" : limits);
+        connection.session().execute(readOnly ? limits + "; SET TRANSACTION READ ONLY" : limits);
     }
 
     @Override
@@ -138,32 +142,30 @@ final class PostgresXa implements XaServer {
      */
     @Override
     public void restoreRole(PooledXa connection, boolean sessionChanged) throws SQLException {
-        XaServer.execute(connection.session(), connection.ownRole());
+        connection.session().execute(connection.ownRole());
     }
 
     @Override
-    public void reset(Connection connection, boolean readOnly) throws SQLException {
-        connection.setAutoCommit(true);
+    public void reset(Statements sql, boolean readOnly) throws SQLException {
+        sql.connection().setAutoCommit(true);
     }
 
     /** Does not ask the driver, which leaves out the branches of other accounts. */
     @Override
-    public List<BranchXid> inDoubt(XAResource xa, Connection connection) throws SQLException {
-        return List.copyOf(PostgresPrepared.accounts(connection).keySet());
+    public List<BranchXid> inDoubt(XaSession session) throws SQLException {
+        return List.copyOf(PostgresPrepared.accounts(session).keySet());
     }
 
     @Override
-    public boolean end(XAResource xa, Connection connection, BranchXid xid, boolean commit)
-            throws XAException, SQLException {
+    public boolean end(XaSession session, BranchXid xid, boolean commit) throws XAException, SQLException {
         try {
-            return XaServer.super.end(xa, connection, xid, commit);
+            return XaServer.endBy(new PostgresXaResource(session), xid, commit);
         } catch (XAException e) {
-            if (e.getCause() instanceof SQLException cause && SqlErrors.isRefusal(cause)) {
+            if (Failure.of(e) == Failure.NO_RIGHT) {
                 throw new SQLException(
                         "the branch is still prepared, and belongs to the account '"
-                                + PostgresPrepared.accounts(connection).get(xid)
+                                + PostgresPrepared.accounts(session).get(xid)
                                 + "'. Only that account or a superuser can end it. Start a process with that account",
-                        cause.getSQLState(),
                         e);
             }
             throw e;
@@ -171,7 +173,7 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
-    public boolean hasChanged(Connection connection) {
+    public boolean hasChanged(Statements sql) {
         return false;
     }
 
@@ -181,7 +183,7 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
-    public boolean endHolder(Connection connection, BranchXid xid) {
+    public boolean endHolder(Statements sql, BranchXid xid) {
         return false;
     }
 

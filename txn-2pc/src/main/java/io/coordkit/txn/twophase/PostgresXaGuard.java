@@ -1,11 +1,9 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -19,8 +17,8 @@ final class PostgresXaGuard extends XaGuard {
             + " objsubid = 1 AND CAST(classid AS BIGINT) << 32 | CAST(objid AS BIGINT) = ? AND database ="
             + " (SELECT oid FROM pg_database WHERE datname = current_database()))";
 
-    PostgresXaGuard(OpenDatabase database) {
-        super(database, DatabaseKind.POSTGRESQL);
+    PostgresXaGuard(OpenDatabase database, Table table) {
+        super(database, table);
     }
 
     @Override
@@ -32,16 +30,9 @@ final class PostgresXaGuard extends XaGuard {
      * The branch is prepared or committed. The lock is looked up first, because the branch may be committed in between.
      */
     @Override
-    boolean hadAnotherPayload(Connection connection, BranchName name, Payload payload) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(IS_LOCKED)) {
-            query.setLong(1, mark(name, payload));
-            try (ResultSet rows = query.executeQuery()) {
-                if (rows.next() && rows.getBoolean(1)) {
-                    return false;
-                }
-            }
-        }
-        return !payloadHash(connection, name).equals(Optional.of(payload.sha256()));
+    boolean hadAnotherPayload(Statements sql, BranchName name, Payload payload) throws SQLException {
+        return !sql.one(row -> row.getBoolean(1), IS_LOCKED, mark(name, payload))
+                && !payloadHash(sql, name).equals(Optional.of(payload.sha256()));
     }
 
     private static long mark(BranchName name, Payload payload) {

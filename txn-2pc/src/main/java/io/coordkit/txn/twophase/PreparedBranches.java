@@ -1,5 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.jdbc.internal.xa.ControlConnections;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
@@ -51,9 +53,9 @@ final class PreparedBranches {
      * @throws TxnException if the database does not answer
      */
     List<BranchXid> list() {
+        XaServer server = registration.server();
         try {
-            List<BranchXid> listed =
-                    connections.run(free -> registration.server().inDoubt(free.xa(), free.session()));
+            List<BranchXid> listed = connections.run(server::inDoubt);
             heldElsewhere.retainAll(listed);
             return listed;
         } catch (SQLException | XAException e) {
@@ -68,6 +70,22 @@ final class PreparedBranches {
     }
 
     /**
+     * Waits until a failover cannot undo what this process has seen. See {@link DatabaseRegistration#awaitReplicated}.
+     *
+     * @throws TxnException if the database does not confirm that
+     */
+    void awaitReplicated() {
+        try {
+            connections.run(registration::awaitReplicated);
+        } catch (SQLException e) {
+            throw new TxnException(
+                    "Database '" + database + "' did not confirm that its standby has an earlier write: "
+                            + XaErrors.reason(e),
+                    e);
+        }
+    }
+
+    /**
      * Commits or rolls back a prepared branch over another connection than its own.
      *
      * @param forcibly whether to end the connection that holds the branch, if it still holds the branch at the second
@@ -76,19 +94,22 @@ final class PreparedBranches {
      * @throws TxnException if the branch has not ended, or if that is unknown; call this method again
      */
     BranchReply settle(BranchXid xid, boolean commit, boolean forcibly, Supplier<BranchReply> unknown) {
+        XaServer server = registration.server();
         try {
             return connections.run(free -> {
                 if (ends(free, xid, commit)) {
                     heldElsewhere.remove(xid);
                     return new BranchReply.Done();
                 }
-                XaServer server = registration.server();
-                if (!server.inDoubt(free.xa(), free.session()).contains(xid)) {
+                if (!server.inDoubt(free).contains(xid)) {
                     heldElsewhere.remove(xid);
+                    if (commit) {
+                        registration.awaitReplicated(free);
+                    }
                     return unknown.get();
                 }
                 // Not at the first attempt: that connection may have begun other work by now.
-                boolean released = !heldElsewhere.add(xid) && forcibly && server.endHolder(free.session(), xid);
+                boolean released = !heldElsewhere.add(xid) && forcibly && server.endHolder(free, xid);
                 throw new TxnException(
                         "Database '" + database + "' cannot end " + xid + " yet, because connection " + xid.connection()
                                 + " still holds it" + (released ? "; that connection was just ended" : ""),
@@ -108,10 +129,10 @@ final class PreparedBranches {
      * Commits or rolls back a branch over the given connection. Returns false if the server does not know the branch
      * there.
      */
-    private boolean ends(PooledXa free, BranchXid xid, boolean commit) throws SQLException, XAException {
+    private boolean ends(XaSession free, BranchXid xid, boolean commit) throws SQLException, XAException {
         XaServer server = registration.server();
         try {
-            boolean ended = server.end(free.xa(), free.session(), xid, commit);
+            boolean ended = server.end(free, xid, commit);
             if (ended) {
                 doubtfulCommits.remove(xid);
             }

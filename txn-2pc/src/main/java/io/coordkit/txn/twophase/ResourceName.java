@@ -1,15 +1,13 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.Repeats;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Map;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -18,17 +16,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * registered under a new name: unfinished transactions would not find it under its old name.
  */
 final class ResourceName {
-    private static final String TABLE = "coordkit_xa_resource";
+    static final String TABLE = "coordkit_xa_resource";
 
-    /**
-     * Reads the schema's name as the server spells it. The URL may use other upper-case and lower-case letters. An
-     * embedded H2 has only one database.
-     */
-    private static final Map<DatabaseKind, String> SCHEMA = Map.of(
-            DatabaseKind.MYSQL, "SELECT IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))",
-            DatabaseKind.POSTGRESQL, "SELECT current_database() || '.' || current_schema()");
+    /** Other processes may store their names at the same time. */
+    private static final Repeats AFTER_CONTENTION =
+            Repeats.afterContention(Duration.ZERO).atLeast(10);
 
-    private static final int ATTEMPTS = 10;
     /**
      * The key under which an owner id is stored begins with this text, see {@link #owner}. No key of a database's name
      * begins like this, because the random ids of transaction logs contain no spaces.
@@ -38,37 +31,43 @@ final class ResourceName {
     private static final int RADIX = Character.MAX_RADIX;
     private static final int OWNERS = RADIX * RADIX * RADIX * RADIX;
 
-    private ResourceName() {}
+    private final Table table;
+    private final String key;
+
+    /**
+     * @param schema see {@link XaServer#schemaName}. Its hash is a part of the key, so that a copy of the schema under
+     *     another name counts as another database
+     * @param user the random id of a transaction log, for its coordinators; a fixed text for all participants
+     */
+    ResourceName(Table table, Optional<String> schema, String user) {
+        this.table = table;
+        this.key = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
+                        .orElse("")
+                + user;
+    }
 
     /**
      * Stores the name of a database, unless the user has already stored one.
      *
-     * @param user the random id of a transaction log, for its coordinators; a fixed text for all participants
      * @return true if this call has stored the name, false if an earlier one has
      * @throws ConfigurationException if the database is stored under another name
      */
-    static boolean claim(Connection connection, String name, String user) throws SQLException {
-        SqlSchema.ensure(connection, TABLE, ResourceName.class);
-        String key = schema(connection) + user;
-        Kept kept = keep(connection, key, name);
+    boolean claim(Statements sql, String name) throws SQLException {
+        Kept kept = keep(sql, key, name);
         String known = kept.name();
         if (!known.equals(name)) {
             throw new ConfigurationException("Database '" + name + "' is known as '" + known
                     + "' since an earlier start. If it is registered under both names, register it only once. If its"
                     + " name has changed, register it as '" + known + "' again, or make sure that no transaction is"
-                    + " unfinished and UPDATE " + TABLE + " SET name = '" + name + "' WHERE home = '" + key + "'");
+                    + " unfinished and UPDATE " + table.shown() + " SET name = '" + name + "' WHERE home = '" + key
+                    + "'");
         }
         return kept.isNew();
     }
 
     /** Deletes the name after a failed start, because it may be the name of another database. */
-    static void remove(Connection connection, String name, String user) throws SQLException {
-        try (PreparedStatement delete =
-                connection.prepareStatement("DELETE FROM " + TABLE + " WHERE home = ? AND name = ?")) {
-            delete.setString(1, schema(connection) + user);
-            delete.setString(2, name);
-            delete.executeUpdate();
-        }
+    void remove(Statements sql, String name) throws SQLException {
+        sql.update("DELETE FROM " + table + " WHERE home = ? AND name = ?", key, name);
     }
 
     /**
@@ -79,27 +78,16 @@ final class ResourceName {
      * <p>The owner is one of 1.7 million values. It is stored in the database at the first call. A copy of the schema
      * under another name gets an owner of its own.
      */
-    static String owner(Connection connection, String user) throws SQLException {
-        SqlSchema.create(connection, TABLE, ResourceName.class);
-        String key = OWNER + schema(connection) + user;
+    String owner(Statements sql) throws SQLException {
         String random = Integer.toString(ThreadLocalRandom.current().nextInt(OWNERS), RADIX);
-        return keep(connection, key, random).name();
+        return keep(sql, OWNER + key, random).name();
     }
 
-    /**
-     * A short hash of the schema's name, so that a copy of the schema under another name counts as another database.
-     * Empty on H2.
-     */
-    private static String schema(Connection connection) throws SQLException {
-        String query = SCHEMA.get(DatabaseKind.of(connection));
-        if (query == null) {
-            return "";
-        }
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(query)) {
-            rows.next();
-            String schema = String.valueOf(rows.getString(1)); // null if the URL has no database
-            return Integer.toString(schema.hashCode(), RADIX) + ' ';
+    /** Reads the owner's row in a way that waits for the standby. The standby then also has all earlier writes. */
+    void awaitReplicated(Statements sql) throws SQLException {
+        String onceReplicated = sql.dialect().onceReplicated();
+        if (!onceReplicated.isEmpty()) {
+            sql.list(row -> true, "SELECT 1 FROM " + table + " WHERE home = ?" + onceReplicated, OWNER + key);
         }
     }
 
@@ -107,38 +95,27 @@ final class ResourceName {
     private record Kept(String name, boolean isNew) {}
 
     /** Stores a name under a key, unless the key already has one. Returns the stored name. */
-    private static Kept keep(Connection connection, String key, String name) throws SQLException {
-        String known = read(connection, key);
-        for (int attempt = 1; known.isEmpty(); attempt++) {
-            try {
-                insert(connection, name, key);
-                return new Kept(name, true);
-            } catch (SQLException e) {
-                // Another process has stored a name, or is just doing so.
-                if (!SqlErrors.isDuplicateKey(e) && !(SqlErrors.isContention(e) && attempt < ATTEMPTS)) {
-                    throw e;
-                }
-            }
-            known = read(connection, key);
-        }
-        return new Kept(known, false);
+    private Kept keep(Statements sql, String home, String name) throws SQLException {
+        return AFTER_CONTENTION.run(attempt -> {
+            Optional<Kept> known = read(sql, home);
+            return known.isPresent() ? known.get() : insert(sql, home, name);
+        });
     }
 
-    private static void insert(Connection connection, String name, String key) throws SQLException {
-        try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO " + TABLE + " (home, name) VALUES (?, ?)")) {
-            insert.setString(1, key);
-            insert.setString(2, name);
-            insert.executeUpdate();
+    private Kept insert(Statements sql, String home, String name) throws SQLException {
+        try {
+            sql.update("INSERT INTO " + table + " (home, name) VALUES (?, ?)", home, name);
+            return new Kept(name, true);
+        } catch (SQLException e) {
+            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+                throw e;
+            }
+            return read(sql, home).orElseThrow(() -> e);
         }
     }
 
-    private static String read(Connection connection, String key) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT name FROM " + TABLE + " WHERE home = ?")) {
-            query.setString(1, key);
-            try (ResultSet rows = query.executeQuery()) {
-                return rows.next() ? rows.getString(1) : "";
-            }
-        }
+    private Optional<Kept> read(Statements sql, String home) throws SQLException {
+        return sql.first(
+                row -> new Kept(row.getString(1), false), "SELECT name FROM " + table + " WHERE home = ?", home);
     }
 }

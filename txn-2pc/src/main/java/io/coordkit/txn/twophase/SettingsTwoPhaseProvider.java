@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.Secrets;
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TwoPhase;
@@ -36,10 +37,15 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider {
             CoordinatorSettings.apply(builder, PREFIX, settings, observer, opened);
             settings.duration("scan-every").ifPresent(builder::scanEvery);
             settings.flag("one-phase").filter(wanted -> wanted).ifPresent(wanted -> builder.onePhase());
+            Optional<String> schema = settings.text("schema");
             Settings databases = settings.below("databases");
             for (String name : databases.names()) {
                 Settings own = databases.below(name);
-                builder.database(database(name, own));
+                XaDatabase database = database(name, own);
+                own.text("schema")
+                        .or(() -> schema)
+                        .ifPresentOrElse(
+                                chosen -> builder.database(database, chosen), () -> builder.database(database));
                 own.refuseUnread();
             }
             databases.refuseUnread();
@@ -83,26 +89,17 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider {
                         + client.get().getClass().getName());
     }
 
-    private static XADataSource source(String name, String url, String user, String password) {
-        if (url.startsWith("jdbc:mysql:")) {
-            return source(name, "com.mysql.cj.jdbc.MysqlXADataSource", "setUrl", url, user, password);
-        }
-        if (url.startsWith("jdbc:postgresql:")) {
-            return source(name, "org.postgresql.xa.PGXADataSource", "setUrl", url, user, password);
-        }
-        if (url.startsWith("jdbc:h2:")) {
-            return source(name, "org.h2.jdbcx.JdbcDataSource", "setURL", url, user, password);
-        }
-        throw new ConfigurationException(PREFIX + ".databases." + name + ".jdbc-url must begin with jdbc:postgresql:,"
-                + " jdbc:mysql: (for MySQL and MariaDB) or jdbc:h2:, was '" + JdbcUrl.place(url) + "'");
-    }
-
     /** Creates the data source by reflection, because the application chooses the JDBC driver. */
-    private static XADataSource source(
-            String name, String type, String urlSetter, String url, String user, String password) {
+    private static XADataSource source(String name, String url, String user, String password) {
+        String type = Dialect.all()
+                .flatMap(dialect -> dialect.xaDataSource(url).stream())
+                .findFirst()
+                .orElseThrow(() -> new ConfigurationException(PREFIX + ".databases." + name
+                        + ".jdbc-url must begin with jdbc:postgresql:, jdbc:mysql: (for MySQL and MariaDB) or jdbc:h2:,"
+                        + " was '" + JdbcUrl.place(url) + "'"));
         try {
             Object source = Class.forName(type).getConstructor().newInstance();
-            set(source, urlSetter, url);
+            set(source, "setUrl", url);
             if (!user.isEmpty()) {
                 set(source, "setUser", user);
                 set(source, "setPassword", password);

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
-import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -53,7 +53,7 @@ final class ThreePhaseBranches implements AutoCloseable {
      * Threads that store the logs' answers in the database. The threads that deliver the answers may belong to a
      * transaction log, and must not wait for the database.
      */
-    private final ThreadPoolExecutor answers = Workers.named("coordkit-xa-answers", ANSWERS_AT_ONCE, QUEUE);
+    private final ThreadPoolExecutor answers = Threads.ofOpener().pool("coordkit-xa-answers", ANSWERS_AT_ONCE, QUEUE);
 
     private final Duration askEvery;
     private final RepeatedWarnings warnings;
@@ -191,7 +191,10 @@ final class ThreePhaseBranches implements AutoCloseable {
             return new BranchReply.Done();
         }
         return switch (rows.find(name).orElse(State.CAN_COMMIT)) {
-            case PRE_COMMITTED, COMMITTED_ALONE, TOLD_COMMIT -> new BranchReply.Done();
+            case PRE_COMMITTED, COMMITTED_ALONE, TOLD_COMMIT -> {
+                database.awaitReplicated();
+                yield new BranchReply.Done();
+            }
             case CAN_COMMIT, TOLD_ABORT ->
                 new BranchReply.Refused(Code.WRONG_STATE, call + " came, but the branch has" + " not voted yes");
             case ROLLED_BACK_ALONE -> contradiction(call, State.ROLLED_BACK_ALONE);

@@ -1,15 +1,13 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.OldRows;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.core.internal.Divergences;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,10 +15,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.HandleCallback;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ThreePhaseRows {
     private static final String TABLE = "coordkit_xa_three_phase";
-    private static final String ONE = " WHERE gid = :gid AND branch = :branch";
+    private static final String ONE = " WHERE gid = ? AND branch = ?";
     /** Selects branches that have not committed or rolled back by themselves. */
     private static final String OPEN = " AND state IN ('C', 'P')";
 
@@ -43,7 +37,10 @@ final class ThreePhaseRows {
     private static final String ABORT = "A";
 
     private final OpenDatabase database;
-    private final DatabaseKind dialect;
+    private final Table table;
+
+    /** An expression for the time by the database's clock. */
+    private final String now;
 
     /** The progress of a branch. */
     enum State {
@@ -106,50 +103,49 @@ final class ThreePhaseRows {
         }
     }
 
-    private ThreePhaseRows(OpenDatabase database, DatabaseKind dialect) {
+    private ThreePhaseRows(OpenDatabase database, Table table, String now) {
         this.database = database;
-        this.dialect = dialect;
+        this.table = table;
+        this.now = now;
     }
 
     static ThreePhaseRows open(OpenDatabase database) throws SQLException {
-        DatabaseKind dialect = database.ask(connection -> {
-            SqlSchema.ensure(connection, TABLE, ThreePhaseRows.class);
-            return DatabaseKind.of(connection);
-        });
-        return new ThreePhaseRows(database, dialect);
+        return new ThreePhaseRows(
+                database,
+                database.table(TABLE),
+                database.ask(sql -> sql.dialect().nowMillis()));
     }
 
     /** @throws TxnException if the database does not answer */
-    private <T> T ask(HandleCallback<T, SQLException> question) {
+    private <T> T ask(OpenDatabase.Question<T> question) {
         try {
-            return database.ask(connection -> question.withHandle(handle(connection)));
-        } catch (SQLException | JdbiException e) {
+            return database.ask(question);
+        } catch (SQLException e) {
             throw new TxnException("Database '" + database.name() + "' did not answer: " + e.getMessage(), e);
         }
     }
 
-    @SuppressWarnings("MustBeClosedChecker") // the caller closes its connection
-    private static Handle handle(Connection connection) {
-        return ParsedSql.sharedWith(Jdbi.open(connection));
+    /** The arguments for {@link #ONE}. */
+    private static List<String> key(BranchName name) {
+        return List.of(name.gid(), name.branch());
+    }
+
+    /** The arguments for the columns home, coordinator and deadline_ms. */
+    private static List<Object> columns(TxnOrigin origin) {
+        return List.of(origin.home(), origin.coordinator(), origin.deadline().toEpochMilli());
     }
 
     /** Inserts a row for the branch, unless it has one. Returns the branch's state. */
     State begin(BranchName name, TxnOrigin origin) {
-        return ask(handle -> {
+        String insert = "INSERT INTO " + table + " (gid, branch, state, home, coordinator, deadline_ms, changed_ms)"
+                + " VALUES (?, ?, 'C', ?, ?, ?, " + now + ")";
+        return ask(sql -> {
             try {
-                handle.createUpdate("INSERT INTO " + TABLE
-                                + " (gid, branch, state, home, coordinator, deadline_ms, changed_ms) VALUES (:gid,"
-                                + " :branch, 'C', :home, :coordinator, :deadline, " + dialect.nowMillis() + ")")
-                        .bind("gid", name.gid())
-                        .bind("branch", name.branch())
-                        .bind("home", origin.home())
-                        .bind("coordinator", origin.coordinator())
-                        .bind("deadline", origin.deadline().toEpochMilli())
-                        .execute();
+                sql.update(insert, key(name), columns(origin));
                 return State.CAN_COMMIT;
-            } catch (JdbiException e) {
-                if (e.getCause() instanceof SQLException cause && SqlErrors.isDuplicateKey(cause)) {
-                    return state(handle, name).orElse(State.CAN_COMMIT);
+            } catch (SQLException e) {
+                if (Failure.of(e) == Failure.DUPLICATE_KEY) {
+                    return state(sql, name).orElse(State.CAN_COMMIT);
                 }
                 throw e;
             }
@@ -164,38 +160,23 @@ final class ThreePhaseRows {
      *     already committed or rolled back without a decision
      */
     boolean claim(BranchName name, TxnOrigin origin) {
-        return ask(handle -> {
-            handle.createUpdate("UPDATE " + TABLE
-                            + " SET home = :home, coordinator = :coordinator, deadline_ms = :deadline" + ONE
-                            + UNDECIDED)
-                    .bind("gid", name.gid())
-                    .bind("branch", name.branch())
-                    .bind("home", origin.home())
-                    .bind("coordinator", origin.coordinator())
-                    .bind("deadline", origin.deadline().toEpochMilli())
-                    .execute();
+        String update = "UPDATE " + table + " SET home = ?, coordinator = ?, deadline_ms = ?" + ONE + UNDECIDED;
+        String query = "SELECT 1 FROM " + table + ONE + " AND deadline_ms = ?" + UNDECIDED;
+        return ask(sql -> {
+            sql.update(update, columns(origin), key(name));
             // The update's count is no proof: with useAffectedRows=true it is 0 if the row already had these values.
-            return handle.createQuery(
-                                    "SELECT COUNT(*) FROM " + TABLE + ONE + " AND deadline_ms = :deadline" + UNDECIDED)
-                            .bind("gid", name.gid())
-                            .bind("branch", name.branch())
-                            .bind("deadline", origin.deadline().toEpochMilli())
-                            .mapTo(Integer.class)
-                            .one()
-                    == 1;
+            return sql.first(row -> true, query, key(name), origin.deadline().toEpochMilli())
+                    .isPresent();
         });
     }
 
     Optional<State> find(BranchName name) {
-        return ask(handle -> state(handle, name));
+        return ask(sql -> state(sql, name));
     }
 
-    private static Optional<State> state(Handle handle, BranchName name) {
-        return handle.createQuery("SELECT state, decided FROM " + TABLE + ONE)
-                .bind("gid", name.gid())
-                .bind("branch", name.branch())
-                .map((row, context) -> State.of(row.getString("state"), row.getString("decided")))
-                .findOne();
+    private Optional<State> state(Statements sql, BranchName name) throws SQLException {
+        String query = "SELECT state, decided FROM " + table + ONE;
+        return sql.first(row -> State.of(row.getString("state"), row.getString("decided")), query, key(name));
     }
 
     /**
@@ -203,7 +184,7 @@ final class ThreePhaseRows {
      * and its transaction is undecided.
      */
     boolean preCommit(BranchName name) {
-        return ask(handle -> changeState(handle, name, State.CAN_COMMIT, State.PRE_COMMITTED, ""));
+        return ask(sql -> changeState(sql, name, State.CAN_COMMIT, State.PRE_COMMITTED, ""));
     }
 
     /**
@@ -212,12 +193,9 @@ final class ThreePhaseRows {
      * state; empty if it has no row.
      */
     Optional<State> undecided(BranchName name) {
-        return ask(handle -> {
-            handle.createUpdate("UPDATE " + TABLE + " SET changed_ms = " + dialect.nowMillis() + ONE + UNDECIDED)
-                    .bind("gid", name.gid())
-                    .bind("branch", name.branch())
-                    .execute();
-            return state(handle, name);
+        return ask(sql -> {
+            sql.update("UPDATE " + table + " SET changed_ms = " + now + ONE + UNDECIDED, key(name));
+            return state(sql, name);
         });
     }
 
@@ -233,19 +211,15 @@ final class ThreePhaseRows {
      */
     boolean endAlone(Inquiry inquiry, State from, Duration silence) {
         String condition = " AND deadline_ms = " + inquiry.origin().deadline().toEpochMilli() + " AND deadline_ms < "
-                + dialect.nowMillis() + " AND changed_ms <= " + dialect.nowMillis() + " - " + silence.toMillis();
-        return ask(handle -> changeState(handle, BranchName.of(inquiry), from, from.alone(), condition));
+                + now + " AND changed_ms <= " + now + " - " + silence.toMillis();
+        return ask(sql -> changeState(sql, BranchName.of(inquiry), from, from.alone(), condition));
     }
 
-    private boolean changeState(Handle handle, BranchName name, State from, State to, String condition) {
-        return handle.createUpdate("UPDATE " + TABLE + " SET state = :to, changed_ms = " + dialect.nowMillis() + ONE
-                                + " AND state = :from AND decided IS NULL" + condition)
-                        .bind("gid", name.gid())
-                        .bind("branch", name.branch())
-                        .bind("from", from.code)
-                        .bind("to", to.code)
-                        .execute()
-                == 1;
+    private boolean changeState(Statements sql, BranchName name, State from, State to, String condition)
+            throws SQLException {
+        String update = "UPDATE " + table + " SET state = ?, changed_ms = " + now + ONE
+                + " AND state = ? AND decided IS NULL" + condition;
+        return sql.update(update, to.code, key(name), from.code) == 1;
     }
 
     /**
@@ -253,23 +227,19 @@ final class ThreePhaseRows {
      * if it has no row.
      */
     Optional<State> decide(BranchName name, boolean commit) {
-        return ask(handle -> noteDecision(handle, name, commit, OPEN) > 0
+        return ask(sql -> noteDecision(sql, name, commit, OPEN) > 0
                 ? Optional.of(commit ? State.TOLD_COMMIT : State.TOLD_ABORT)
-                : state(handle, name));
+                : state(sql, name));
     }
 
     /** Stores the decision about a branch that has already committed or rolled back by itself. */
     void noteDecision(BranchName name, boolean commit) {
-        ask(handle -> noteDecision(handle, name, commit, ""));
+        ask(sql -> noteDecision(sql, name, commit, ""));
     }
 
-    private int noteDecision(Handle handle, BranchName name, boolean commit, String condition) {
-        return handle.createUpdate("UPDATE " + TABLE + " SET decided = :decided, decided_ms = " + dialect.nowMillis()
-                        + ONE + condition)
-                .bind("gid", name.gid())
-                .bind("branch", name.branch())
-                .bind("decided", commit ? COMMIT : ABORT)
-                .execute();
+    private int noteDecision(Statements sql, BranchName name, boolean commit, String condition) throws SQLException {
+        String update = "UPDATE " + table + " SET decided = ?, decided_ms = " + now + ONE + condition;
+        return sql.update(update, commit ? COMMIT : ABORT, key(name));
     }
 
     /**
@@ -287,10 +257,7 @@ final class ThreePhaseRows {
     }
 
     private void delete(BranchName name, String condition) {
-        ask(handle -> handle.createUpdate("DELETE FROM " + TABLE + ONE + " AND " + condition + OPEN)
-                .bind("gid", name.gid())
-                .bind("branch", name.branch())
-                .execute());
+        ask(sql -> sql.update("DELETE FROM " + table + ONE + " AND " + condition + OPEN, key(name)));
     }
 
     /** Returns some branches whose decision is stored. They may already be committed or rolled back. */
@@ -306,15 +273,13 @@ final class ThreePhaseRows {
     }
 
     private String unchanged(Duration retention) {
-        return "changed_ms < " + dialect.nowMillis() + " - " + retention.toMillis();
+        return "changed_ms < " + now + " - " + retention.toMillis();
     }
 
     private List<BranchName> open(String condition) {
-        return ask(handle -> handle.createQuery(
-                        "SELECT gid, branch FROM " + TABLE + " WHERE " + condition + OPEN + " ORDER BY changed_ms")
-                .setMaxRows(AT_ONCE)
-                .map((row, context) -> new BranchName(row.getString("gid"), row.getString("branch")))
-                .list());
+        String query = "SELECT gid, branch FROM " + table + " WHERE " + condition + OPEN + " ORDER BY changed_ms LIMIT "
+                + AT_ONCE;
+        return ask(sql -> sql.list(row -> new BranchName(row.getString("gid"), row.getString("branch")), query));
     }
 
     /**
@@ -323,12 +288,9 @@ final class ThreePhaseRows {
      * some at random.
      */
     List<Inquiry> withoutDecision() {
-        return ask(handle -> handle.createQuery(
-                        "SELECT * FROM " + TABLE + " WHERE state IN ('Y', 'N') AND decided IS NULL ORDER BY "
-                                + (dialect == DatabaseKind.POSTGRESQL ? "RANDOM()" : "RAND()"))
-                .setMaxRows(AT_ONCE)
-                .map((row, context) -> inquiry(row))
-                .list());
+        String query = "SELECT * FROM " + table + " WHERE state IN ('Y', 'N') AND decided IS NULL ORDER BY "
+                + database.server().randomOrder() + " LIMIT " + AT_ONCE;
+        return ask(sql -> sql.list(ThreePhaseRows::inquiry, query));
     }
 
     private static Inquiry inquiry(ResultSet row) throws SQLException {
@@ -346,11 +308,8 @@ final class ThreePhaseRows {
 
     /** The branches that have committed or rolled back by themselves, the latest first. */
     List<LoneEnding> alone(int limit) {
-        return ask(handle -> handle.createQuery(
-                        "SELECT * FROM " + TABLE + " WHERE state IN ('Y', 'N') ORDER BY changed_ms DESC")
-                .setMaxRows(limit)
-                .map((row, context) -> ending(row))
-                .list());
+        String query = "SELECT * FROM " + table + " WHERE state IN ('Y', 'N') ORDER BY changed_ms DESC LIMIT " + limit;
+        return ask(sql -> sql.list(ThreePhaseRows::ending, query));
     }
 
     private static LoneEnding ending(ResultSet row) throws SQLException {
@@ -368,8 +327,7 @@ final class ThreePhaseRows {
      * for that long.
      */
     int purge(Duration retention) {
-        String old = "state IN ('Y', 'N') AND decided_ms < " + dialect.nowMillis() + " - ?";
-        OldRows rows = new OldRows(dialect, TABLE, "gid", "branch");
-        return ask(handle -> rows.deleteAll(handle.getConnection(), old, retention.toMillis()));
+        String old = "state IN ('Y', 'N') AND decided_ms < " + now + " - ?";
+        return ask(new OldRows(table, List.of("gid", "branch"), old, List.of(retention.toMillis()))::deleteAll);
     }
 }

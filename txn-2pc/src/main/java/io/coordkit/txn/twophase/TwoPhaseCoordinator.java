@@ -15,6 +15,7 @@ import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@link io.coordkit.CoordkitConfig} reads the settings of this coordinator below {@code coordkit.two-phase}. All
  * settings of the TCC coordinator exist there too, such as {@code log}, {@code home} and {@code name}. In addition,
  * there are {@code scan-every}, and {@code one-phase}, which is true or false. Each database has
- * {@code databases.<name>.jdbc-url}, {@code user}, {@code password}, {@code max-connections}, {@code idle-timeout} and
- * {@code answer-timeout}.
+ * {@code databases.<name>.jdbc-url}, {@code user}, {@code password}, {@code max-connections}, {@code idle-timeout},
+ * {@code answer-timeout} and {@code schema}. The default of a database's schema is the coordinator's {@code schema}.
  *
  * <p>Thread-safe. Does not close the log and the participants that it was given. Sources: Mohan, Lindsay and Obermarck,
  * "Transaction Management in the R* Distributed Database Management System", 1986, for presumed abort; X/Open,
@@ -169,6 +170,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
      */
     public static final class Builder extends CoordinatorBuilder<Builder> {
         private final Map<String, XaDatabase> databases = new LinkedHashMap<>();
+        private final Map<String, String> schemas = new HashMap<>();
         private Duration scanEvery = Duration.ofSeconds(5);
         private boolean onePhase;
 
@@ -196,6 +198,20 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             if (databases.putIfAbsent(database.name(), database) != null) {
                 throw new ConfigurationException("Two databases are named '" + database.name() + "'");
             }
+            return this;
+        }
+
+        /**
+         * Adds a database, and sets the schema of Coordkit's tables in it. On MySQL and MariaDB, a schema is a database
+         * of the same server. The schema must exist. The statements of transactions' bodies are not affected. Without a
+         * schema, the tables are where the first connection finds them.
+         *
+         * @throws ConfigurationException if another database of that name was added
+         */
+        public Builder database(XaDatabase database, String schema) {
+            XaDatabase.requireSchema(schema);
+            database(database);
+            schemas.put(database.name(), schema);
             return this;
         }
 
@@ -255,7 +271,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             OnePhase outcomes = onePhase ? new OnePhase() : null;
             try {
                 Coordinator coordinator = build(identity -> {
-                    DatabaseOpener.openAll(databases.values(), identity, opened);
+                    DatabaseOpener.openAll(databases.values(), schemas, identity, opened);
                     if (outcomes != null) {
                         opened.values().forEach(outcomes::add);
                     }

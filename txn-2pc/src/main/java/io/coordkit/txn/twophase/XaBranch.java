@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.core.BorrowedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,7 +56,7 @@ final class XaBranch {
         this.xid = xid;
         this.server = server;
         this.readOnly = readOnly;
-        this.watch = new SessionWatch(connection.session(), server);
+        this.watch = new SessionWatch(connection.forBody(), server);
         this.lent = BorrowedConnection.of(watch.connection(), xid.gid());
     }
 
@@ -101,7 +102,7 @@ final class XaBranch {
     }
 
     /** The connection for Coordkit's own rows. Use it only before the body, or after {@link #finishBody}. */
-    Connection session() {
+    Statements session() {
         return connection.session();
     }
 
@@ -320,7 +321,7 @@ final class XaBranch {
                 if (state == State.ACTIVE) {
                     state = State.ABORTED;
                     revoke();
-                    connection.abort(threads);
+                    threads.execute(connection.session()::abort);
                     return true;
                 }
             } finally {

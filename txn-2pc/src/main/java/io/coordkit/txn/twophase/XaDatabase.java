@@ -23,7 +23,7 @@ import org.jdbi.v3.core.Jdbi;
  * @param answerTimeout the maximum wait for an answer of the server, 1 s to 8 hours. This includes answers to
  *     statements of the transaction's body. After that, the connection is closed. A timeout that the source sets itself
  *     has priority. For servers, set {@code connectTimeout} and {@code socketTimeout} in the URL. Otherwise the driver
- *     waits without limit when it opens a connection. On H2, this timeout only applies to opening a connection
+ *     waits without limit when it opens a connection. On H2, this timeout does not apply to the body's statements
  */
 public record XaDatabase(
         String name,
@@ -94,6 +94,13 @@ public record XaDatabase(
     /** A copy with another answer timeout. */
     public XaDatabase withAnswerTimeout(Duration newAnswerTimeout) {
         return new XaDatabase(name, source, maxConnections, patience, idleTimeout, newAnswerTimeout);
+    }
+
+    static String requireSchema(String schema) {
+        if (schema.isBlank()) {
+            throw new IllegalArgumentException("schema must be the name of a schema, was '" + schema + "'");
+        }
+        return schema;
     }
 
     private static void require(String field, Duration value, Duration min, Duration max) {

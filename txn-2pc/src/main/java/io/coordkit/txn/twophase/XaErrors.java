@@ -1,10 +1,12 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.Secrets;
-import io.coordkit.sql.SqlErrors;
+import io.coordkit.internal.sql.Failure;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;
-import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 
 /** Tells what the failure of an XA call means for the branch. */
@@ -17,20 +19,16 @@ final class XaErrors {
     }
 
     /**
-     * Whether a branch has failed because of a concurrent transaction, so that another run may succeed. Only the first
-     * failure counts, which is the innermost cause.
+     * Whether a branch has failed because of a concurrent transaction, so that another run may succeed. A lost
+     * connection does not count, although the lent connection reports it like a conflict.
      */
     static boolean isConflict(Throwable failure) {
-        boolean conflict = false;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK) {
-                return true;
-            }
-            if (cause instanceof SQLException) {
-                conflict = SqlErrors.isContention(cause);
-            }
-        }
-        return conflict;
+        List<Throwable> causes =
+                Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        return causes.stream().map(Failure::of).noneMatch(Failure.LOST_CONNECTION::equals)
+                && causes.stream()
+                        .anyMatch(cause -> Failure.of(cause).isContention()
+                                || (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK));
     }
 
     /**

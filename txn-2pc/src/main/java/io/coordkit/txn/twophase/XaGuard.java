@@ -1,16 +1,15 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.OldRows;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,20 +20,16 @@ class XaGuard {
     private static final String TABLE = "coordkit_xa_guard";
 
     private final OpenDatabase database;
-    private final DatabaseKind dialect;
+    private final Table table;
 
-    XaGuard(OpenDatabase database, DatabaseKind dialect) {
+    XaGuard(OpenDatabase database, Table table) {
         this.database = database;
-        this.dialect = dialect;
+        this.table = table;
     }
 
     /** Creates the table if it does not exist. */
     static XaGuard open(OpenDatabase database) throws SQLException {
-        DatabaseKind dialect = database.ask(connection -> {
-            SqlSchema.ensure(connection, TABLE, XaGuard.class);
-            return DatabaseKind.of(connection);
-        });
-        return dialect == DatabaseKind.POSTGRESQL ? new PostgresXaGuard(database) : new XaGuard(database, dialect);
+        return database.server().guard(database, database.table(TABLE));
     }
 
     /**
@@ -43,17 +38,17 @@ class XaGuard {
      *
      * @return false if the branch has been committed before
      */
-    final boolean isNew(Connection connection, BranchName name, Payload payload) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + TABLE
-                + " (gid, branch, payload_hash, done_ms) SELECT ?, ?, ?, " + dialect.nowMillis() + " FROM "
-                + oneRow(name, payload))) {
-            insert.setString(1, name.gid());
-            insert.setString(2, name.branch());
-            insert.setString(3, payload.sha256());
-            insert.executeUpdate();
+    final boolean isNew(Statements sql, BranchName name, Payload payload) throws SQLException {
+        try {
+            sql.update(
+                    "INSERT INTO " + table + " (gid, branch, payload_hash, done_ms) SELECT ?, ?, ?, "
+                            + sql.dialect().nowMillis() + " FROM " + oneRow(name, payload),
+                    name.gid(),
+                    name.branch(),
+                    payload.sha256());
             return true;
         } catch (SQLException e) {
-            if (SqlErrors.isDuplicateKey(e)) {
+            if (Failure.of(e) == Failure.DUPLICATE_KEY) {
                 return false;
             }
             throw e;
@@ -72,7 +67,7 @@ class XaGuard {
      * @throws TxnException if the database does not answer
      */
     final boolean isDone(BranchName name) {
-        return ask(name, connection -> payloadHash(connection, name)).isPresent();
+        return ask(name, sql -> payloadHash(sql, name)).isPresent();
     }
 
     /**
@@ -82,15 +77,16 @@ class XaGuard {
      * @throws TxnException if the database does not answer
      */
     final boolean hadAnotherPayload(BranchName name, Payload payload) {
-        return ask(name, connection -> hadAnotherPayload(connection, name, payload));
+        return ask(name, sql -> hadAnotherPayload(sql, name, payload));
     }
 
-    boolean hadAnotherPayload(Connection connection, BranchName name, Payload payload) throws SQLException {
+    boolean hadAnotherPayload(Statements sql, BranchName name, Payload payload) throws SQLException {
         // The row of a prepared branch is not committed yet.
+        Connection connection = sql.connection();
         int usual = connection.getTransactionIsolation();
         connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
         try {
-            return payloadHash(connection, name)
+            return payloadHash(sql, name)
                     .filter(known -> !known.equals(payload.sha256()))
                     .isPresent();
         } finally {
@@ -107,15 +103,9 @@ class XaGuard {
         }
     }
 
-    static Optional<String> payloadHash(Connection connection, BranchName name) throws SQLException {
-        try (PreparedStatement query =
-                connection.prepareStatement("SELECT payload_hash FROM " + TABLE + " WHERE gid = ? AND branch = ?")) {
-            query.setString(1, name.gid());
-            query.setString(2, name.branch());
-            try (ResultSet rows = query.executeQuery()) {
-                return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();
-            }
-        }
+    final Optional<String> payloadHash(Statements sql, BranchName name) throws SQLException {
+        String query = "SELECT payload_hash FROM " + table + " WHERE gid = ? AND branch = ?";
+        return sql.first(row -> row.getString(1), query, name.gid(), name.branch());
     }
 
     /**
@@ -123,8 +113,9 @@ class XaGuard {
      * rows.
      */
     final int purge(Duration retention) throws SQLException {
-        OldRows rows = new OldRows(dialect, TABLE, "gid", "branch");
-        return database.ask(connection ->
-                rows.deleteAll(connection, "done_ms < " + dialect.nowMillis() + " - ?", retention.toMillis()));
+        return database.ask(sql -> {
+            String old = "done_ms < " + sql.dialect().nowMillis() + " - ?";
+            return new OldRows(table, List.of("gid", "branch"), old, List.of(retention.toMillis())).deleteAll(sql);
+        });
     }
 }

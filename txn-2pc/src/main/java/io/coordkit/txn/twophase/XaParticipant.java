@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jdbi.v3.core.Handle;
@@ -220,6 +221,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
         private Duration askEvery = Duration.ofSeconds(5);
         private Duration retention = Duration.ofDays(8);
         private @Nullable Duration alone;
+        private Optional<String> schema = Optional.empty();
         private boolean readOnly;
 
         private Builder(XaDatabase database, Work<P> work, PayloadReader<P> reader) {
@@ -305,6 +307,16 @@ public final class XaParticipant<P> implements BranchEndpoint {
         }
 
         /**
+         * Sets the schema of Coordkit's tables in the database. On MySQL and MariaDB, a schema is a database of the same
+         * server. The schema must exist. The work's own statements are not affected. By default, the tables are where
+         * the first connection finds them.
+         */
+        public Builder<P> schema(String newSchema) {
+            schema = Optional.of(XaDatabase.requireSchema(newSchema));
+            return this;
+        }
+
+        /**
          * Opens the database and starts the participant. Branches that are still prepared from an earlier start ask for
          * their outcome at once.
          *
@@ -318,7 +330,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
                         + "' needs a log to ask for outcomes: call asks(...). Its prepared branches could never end"
                         + " otherwise");
             }
-            OpenDatabase opened = OpenDatabase.open(database, USER);
+            OpenDatabase opened = OpenDatabase.open(database, USER, schema);
             try {
                 XaParticipant<P> participant = new XaParticipant<>(opened, this);
                 participant.start();

@@ -1,28 +1,23 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.sql.DatabaseKind;
-import java.sql.Connection;
-import java.sql.ResultSet;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.slf4j.LoggerFactory;
 
 /** Handles XA, the standard for distributed transactions, for one kind of database server. Thread-safe. */
 interface XaServer {
 
-    static XaServer of(Connection connection, XaDatabase database) throws SQLException {
-        return switch (DatabaseKind.of(connection)) {
+    static XaServer of(Statements sql, XaDatabase database) throws SQLException {
+        return switch (sql.dialect().kind()) {
             case H2 -> new H2Xa();
-            case MYSQL -> MySqlXa.of(connection, database);
-            case POSTGRESQL -> PostgresXa.of(connection, database);
+            case MYSQL -> MySqlXa.of(sql, database);
+            case POSTGRESQL -> PostgresXa.of(sql, database);
         };
     }
 
@@ -31,29 +26,22 @@ interface XaServer {
      *
      * @throws io.coordkit.ConfigurationException if the server cannot; the message says what to change
      */
-    void check(Connection connection, String resource) throws SQLException;
+    void check(Statements sql, String resource) throws SQLException;
 
-    /** Makes a new connection ready for use. The caller closes the physical connection if this fails. */
-    PooledXa open(XAConnection physical) throws SQLException;
+    /**
+     * The name of the connection's own schema, as the server spells it. It tells the databases of one server apart.
+     * Empty if the server has only one database.
+     */
+    Optional<String> schemaName(Statements sql) throws SQLException;
 
-    /** Limits how long a connection waits for an answer of the server, unless its data source has set a limit. */
-    static void limitAnswers(Connection connection, Duration limit) throws SQLException {
-        if (connection.getNetworkTimeout() == 0) {
-            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(limit.toMillis()));
-        }
-    }
+    /** An expression by which a query sorts its rows at random. */
+    String randomOrder();
 
-    /** Warns if the data source of a server sets no limit for answers. */
-    static void warnWithoutLimit(Connection connection, String resource) throws SQLException {
-        if (connection.getNetworkTimeout() == 0) {
-            LoggerFactory.getLogger(XaServer.class)
-                    .warn(
-                            "The data source of database '{}' has no socketTimeout. If its server accepts connections"
-                                    + " but does not answer, threads that open a connection wait without limit. Set"
-                                    + " socketTimeout and connectTimeout",
-                            resource);
-        }
-    }
+    /** Returns the guard of a participant. */
+    XaGuard guard(OpenDatabase database, Table table);
+
+    /** Makes a new connection ready for branches. The caller closes it if this fails. */
+    PooledXa open(XaSession session) throws SQLException;
 
     /** Whether the server may continue a statement, and keep its locks, after the connection was closed. */
     boolean runsOnAfterClose();
@@ -61,10 +49,10 @@ interface XaServer {
     /**
      * Makes the server end a connection of this process, and the statement that runs on it.
      *
-     * @param connection another connection, which sends the command
+     * @param sql another connection, which sends the command
      * @return false if the server has ended the connection already
      */
-    boolean endConnection(Connection connection, PooledXa other) throws SQLException;
+    boolean endConnection(Statements sql, PooledXa other) throws SQLException;
 
     /**
      * Begins a branch.
@@ -74,9 +62,7 @@ interface XaServer {
     void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException;
 
     /** Whether {@link #start} fails if the connection is lost. Some drivers do not contact the server until later. */
-    default boolean startShowsLoss() {
-        return false;
-    }
+    boolean startShowsLoss();
 
     /** Whether an SQL text may change the session, so that the change outlasts the transaction. */
     boolean changesSession(String sql);
@@ -90,38 +76,15 @@ interface XaServer {
     void restoreRole(PooledXa connection, boolean sessionChanged) throws SQLException;
 
     /** Undoes what {@link #start} has changed in the connection. Call this after the branch has ended. */
-    void reset(Connection connection, boolean readOnly) throws SQLException;
-
-    static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
-    /** Returns the first column of a query's rows. */
-    static List<String> strings(Connection connection, String sql) throws SQLException {
-        List<String> found = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-                found.add(rows.getString(1));
-            }
-        }
-        return found;
-    }
+    void reset(Statements sql, boolean readOnly) throws SQLException;
 
     /** Whether a read-only branch has changed or locked rows. Always false if the server itself refuses writes. */
-    boolean hasChanged(Connection connection) throws SQLException;
+    boolean hasChanged(Statements sql) throws SQLException;
 
-    /**
-     * Lists all prepared branches on the server whose XA ids are from Coordkit, whatever connection they began on.
-     *
-     * @param xa the XA resource of the connection
-     */
-    default List<BranchXid> inDoubt(XAResource xa, Connection connection) throws XAException, SQLException {
-        return recover(xa);
-    }
+    /** Lists all prepared branches on the server whose XA ids are from Coordkit, whatever connection they began on. */
+    List<BranchXid> inDoubt(XaSession session) throws XAException, SQLException;
 
+    /** Lists the branches by the driver. */
     static List<BranchXid> recover(XAResource xa) throws XAException {
         return Arrays.stream(xa.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN))
                 .map(BranchXid::parse)
@@ -133,8 +96,10 @@ interface XaServer {
      * Commits or rolls back a prepared branch that began on another connection. Returns false if the given connection
      * does not see the branch.
      */
-    default boolean end(XAResource xa, Connection connection, BranchXid xid, boolean commit)
-            throws XAException, SQLException {
+    boolean end(XaSession session, BranchXid xid, boolean commit) throws XAException, SQLException;
+
+    /** Does what {@link #end} says by the driver. */
+    static boolean endBy(XAResource xa, BranchXid xid, boolean commit) throws XAException {
         try {
             if (commit) {
                 xa.commit(xid, false);
@@ -159,7 +124,7 @@ interface XaServer {
      *
      * @return false if that connection does not exist any more
      */
-    boolean endHolder(Connection connection, BranchXid xid) throws SQLException;
+    boolean endHolder(Statements sql, BranchXid xid) throws SQLException;
 
     /** Whether a prepared branch stays prepared when its connection is closed. */
     boolean preparedOutlivesConnection();

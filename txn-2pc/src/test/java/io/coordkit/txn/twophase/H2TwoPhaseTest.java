@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
@@ -67,11 +68,10 @@ class H2TwoPhaseTest extends TwoPhaseContract {
         XADataSource source = inMemory();
         long before = sessions(source);
         OpenDatabase database = OpenDatabase.open(XaDatabase.of("shop", source), "default");
-        long first = database.ask(TwoPhaseContract::number);
-        assertThat(database.ask(TwoPhaseContract::number)).isEqualTo(first);
-        assertThatThrownBy(() -> database.ask(connection -> connection.prepareStatement("no SQL")))
-                .isInstanceOf(SQLException.class);
-        assertThat(database.ask(TwoPhaseContract::number)).isNotEqualTo(first);
+        long first = database.ask(H2TwoPhaseTest::numberOf);
+        assertThat(database.ask(H2TwoPhaseTest::numberOf)).isEqualTo(first);
+        assertThatThrownBy(() -> database.ask(sql -> sql.update("no SQL"))).isInstanceOf(SQLException.class);
+        assertThat(database.ask(H2TwoPhaseTest::numberOf)).isNotEqualTo(first);
         database.close();
         assertThat(sessions(source)).isEqualTo(before);
     }
@@ -156,5 +156,9 @@ class H2TwoPhaseTest extends TwoPhaseContract {
                 physical.close();
             }
         }
+    }
+
+    private static long numberOf(Statements sql) throws SQLException {
+        return TwoPhaseContract.number(sql.connection());
     }
 }

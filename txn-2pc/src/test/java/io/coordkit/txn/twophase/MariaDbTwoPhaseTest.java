@@ -102,7 +102,7 @@ class MariaDbTwoPhaseTest extends TwoPhaseContract {
     @Test
     void aUrlWithoutADatabase_isRefused() {
         String url = SERVERS.get(0).createDatabase("unnamed");
-        refused(url.replace("/unnamed", "/"), "'shop'", "correct its name in the URL");
+        refused(url.replace("/unnamed", "/"), "'shop'", "no schema", "in the URL");
     }
 
     @Test

@@ -1,11 +1,15 @@
 package io.coordkit.txn.twophase;
 
+import static net.bytebuddy.matcher.ElementMatchers.any;
+import static net.bytebuddy.matcher.ElementMatchers.isDeclaredBy;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import com.mysql.cj.jdbc.MysqlXADataSource;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.MariaDbServer;
@@ -13,9 +17,7 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.BranchReply;
 import java.lang.reflect.Method;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -62,7 +64,7 @@ class MistakesTest {
             onMariaDb(
                     "takes XAER_NOTA for done, although the branch is listed",
                     "X9 X10 X12",
-                    in("twophase.XaServer", named("end").and(takesArguments(4)), Known.class)),
+                    in("twophase.XaServer", named("endBy"), Known.class)),
             onMariaDb(
                     "leaves a branch to the connection that holds it",
                     "X9 X10 X12",
@@ -217,7 +219,15 @@ class MistakesTest {
                     "holds what others have ended",
                     "X39",
                     in("twophase.OpenDatabase", named("heldPrepared"), nothing(Set.class))),
-            mistake("loses connections", "X39 X40", in("twophase.XaPool", named("discard"), StubMethod.INSTANCE)),
+            mistake(
+                    "loses connections",
+                    "X39 X40",
+                    new MutantLoader.Change(
+                            "io.coordkit.txn.twophase.OpenBranches",
+                            right -> right.visit(MemberSubstitution.relaxed()
+                                    .method(named("discard").and(isDeclaredBy(XaPool.class)))
+                                    .stub()
+                                    .on(any())))),
             mistake("asks one after the other", "X41", in("coordinator.DetachedInquiries", named("ask"), Waits.class)),
             mistake(
                     "does not see its own cancel",
@@ -233,7 +243,8 @@ class MistakesTest {
                     in(
                             "twophase.OpenDatabase",
                             named("openWhenAvailable"),
-                            MethodCall.invoke(named("open")).withAllArguments())),
+                            MethodCall.invoke(named("open").and(takesArguments(3)))
+                                    .withAllArguments())),
             mistake(
                     "lists nothing that waits",
                     "X48",
@@ -330,11 +341,9 @@ class MistakesTest {
     }
 
     /** Ends a connection without checking its owner. */
-    public static boolean kill(Connection connection, long number) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("KILL " + number);
-            return true;
-        }
+    public static boolean kill(Statements sql, long number) throws SQLException {
+        sql.execute("KILL " + number);
+        return true;
     }
 
     private static Method method(Class<?> type, String name) {

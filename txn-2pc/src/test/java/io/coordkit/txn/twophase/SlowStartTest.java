@@ -58,7 +58,7 @@ class SlowStartTest {
         JdbcDataSource shop = database();
         String owner;
         try (Connection connection = shop.getConnection()) {
-            owner = ResourceName.owner(connection, LogIdentity.of(log, dead));
+            owner = TestShop.owner(connection, LogIdentity.of(log, dead));
         }
         for (int i = 0; i < LEFT; i++) {
             String gid = "left-" + i;

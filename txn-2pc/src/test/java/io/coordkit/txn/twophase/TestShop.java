@@ -1,5 +1,8 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
@@ -14,6 +17,7 @@ import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -21,10 +25,13 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
+import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
 
 /** A new database with the table {@code item}, and a transaction log. Closes what a test has opened on them. */
@@ -45,11 +52,16 @@ final class TestShop implements AutoCloseable {
     private final Deque<Runnable> closing = new ArrayDeque<>(List.of(logDatabase::dispose));
 
     TestShop(Kind kind) {
-        url = switch (kind) {
-            case H2 -> Servers.shared().h2().createDatabase(name);
-            case MARIADB -> Servers.shared().mariaDb().createDatabase(name);
-            case POSTGRESQL -> Servers.shared().postgreSql().createDatabase(name);
-        };
+        this(database -> switch (kind) {
+            case H2 -> Servers.shared().h2().createDatabase(database);
+            case MARIADB -> Servers.shared().mariaDb().createDatabase(database);
+            case POSTGRESQL -> Servers.shared().postgreSql().createDatabase(database);
+        });
+    }
+
+    /** @param createDatabase creates the database of that name, and returns its URL */
+    TestShop(UnaryOperator<String> createDatabase) {
+        url = createDatabase.apply(name);
         execute("CREATE TABLE item (id VARCHAR(64) PRIMARY KEY)");
     }
 
@@ -126,6 +138,14 @@ final class TestShop implements AutoCloseable {
         return "done";
     }
 
+    /** Returns the id that marks the branches of a log's coordinators in the connection's database. */
+    static String owner(Connection connection, String logIdentity) throws SQLException {
+        Statements sql = Statements.on(connection);
+        Table table = Tables.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, ResourceName.class);
+        XaServer server = XaServer.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
+        return new ResourceName(table, server.schemaName(sql), logIdentity).owner(sql);
+    }
+
     static String insert(String id) {
         return "INSERT INTO item VALUES ('" + id + "')";
     }
@@ -135,11 +155,15 @@ final class TestShop implements AutoCloseable {
     }
 
     static BranchReply call(BranchEndpoint participant, String gid, Operation operation, Instant deadline) {
-        TxnOrigin origin = new TxnOrigin("home", "dead/1", 1, deadline);
         return participant
-                .call(new BranchCall(gid, "1", "shop", operation, 1, origin, Payload.of(new byte[1]), ""))
+                .call(callOf(gid, operation, 1, deadline))
                 .toCompletableFuture()
                 .join();
+    }
+
+    static BranchCall callOf(String gid, Operation operation, int attempt, Instant deadline) {
+        TxnOrigin origin = new TxnOrigin("home", "dead/1", 1, deadline);
+        return new BranchCall(gid, "1", "shop", operation, attempt, origin, Payload.of(new byte[1]), "");
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -101,7 +102,12 @@ class TwoPhaseBankTest {
                 servers.stream().map(server -> server.jdbcUrl("bank")).toArray(String[]::new));
     }
 
-    private static <T> T ask(XaDatabase bank, OpenDatabase.Question<T> question) throws SQLException {
+    @FunctionalInterface
+    private interface Question<T> {
+        T ask(Connection connection) throws SQLException;
+    }
+
+    private static <T> T ask(XaDatabase bank, Question<T> question) throws SQLException {
         XAConnection physical = bank.source().getXAConnection();
         try {
             return question.ask(physical.getConnection());

@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.Deadlock;
 import io.coordkit.testkit.sql.InSurroundings;
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
@@ -560,7 +562,7 @@ abstract class TwoPhaseContract {
                 insert(tx, "orders", "rolled back");
                 SQLException failure = deadlock.strike(tx.connection("orders"));
                 assertThat(Stream.iterate(failure, Objects::nonNull, SQLException::getNextException))
-                        .anyMatch(SqlErrors::isContention);
+                        .anyMatch(cause -> Failure.of(cause).isContention());
                 try {
                     insert(tx, "orders", "after it");
                 } catch (SQLException saysSo) {
@@ -571,8 +573,11 @@ abstract class TwoPhaseContract {
             });
             assertThat(outcome)
                     .as("without the database's own words")
-                    .isEqualTo(new Outcome.Aborted<>(
-                            gid, "participant 'orders' refused: database 'orders' rolled back its changes"));
+                    .isEqualTo(
+                            new Outcome.Aborted<>(
+                                    gid,
+                                    "database 'orders' rolled back its changes because of a conflict with another transaction"));
+            assertThat(coordinator.abortCause(gid)).contains(new AbortCause(AbortCode.BUSY, "orders", ""));
         } finally {
             other.close();
         }
@@ -715,7 +720,7 @@ abstract class TwoPhaseContract {
 
     private BranchXid xidOn(XaDatabase database) throws SQLException {
         List<String> owner = new ArrayList<>();
-        withConnection(database, connection -> owner.add(ResourceName.owner(connection, identity())));
+        withConnection(database, connection -> owner.add(TestShop.owner(connection, identity())));
         return BranchXid.of(gid, "1", log.now(), 0, 1, "default", "dead/1").ownedBy(owner.get(0));
     }
 
@@ -788,7 +793,7 @@ abstract class TwoPhaseContract {
     }
 
     static long number(Connection connection) throws SQLException {
-        String query = switch (DatabaseKind.of(connection)) {
+        String query = switch (Dialect.of(connection).kind()) {
             case H2 -> "SELECT SESSION_ID()";
             case MYSQL -> "SELECT CONNECTION_ID()";
             case POSTGRESQL -> "SELECT pg_backend_pid()";

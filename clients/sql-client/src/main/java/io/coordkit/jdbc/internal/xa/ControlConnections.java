@@ -1,6 +1,5 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.jdbc.internal.xa;
 
-import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
 import java.util.Queue;
@@ -11,14 +10,14 @@ import java.util.concurrent.ArrayBlockingQueue;
  * connections. They are available even if all connections for branches are in use. A few stay open for later tasks.
  * Thread-safe.
  */
-final class ControlConnections implements AutoCloseable {
+public final class ControlConnections implements AutoCloseable {
     private static final int KEPT = 2;
 
     private final XaConnector connector;
-    private final Queue<PooledXa> idle = new ArrayBlockingQueue<>(KEPT);
+    private final Queue<XaSession> idle = new ArrayBlockingQueue<>(KEPT);
     private volatile boolean closed;
 
-    ControlConnections(XaConnector connector) {
+    public ControlConnections(XaConnector connector) {
         this.connector = connector;
     }
 
@@ -29,14 +28,14 @@ final class ControlConnections implements AutoCloseable {
      * @param <X> the type of exceptions that the task throws in addition to SQL exceptions
      */
     @FunctionalInterface
-    interface Task<T, X extends Exception> {
-        T run(PooledXa connection) throws SQLException, X;
+    public interface Task<T, X extends Exception> {
+        T run(XaSession connection) throws SQLException, X;
     }
 
     /** Runs a task on a connection. Closes the connection if the task fails. */
-    <T, X extends Exception> T run(Task<T, X> task) throws SQLException, X {
+    public <T, X extends Exception> T run(Task<T, X> task) throws SQLException, X {
         try {
-            PooledXa connection = borrow();
+            XaSession connection = borrow();
             boolean done = false;
             try {
                 T result = task.run(connection);
@@ -52,15 +51,15 @@ final class ControlConnections implements AutoCloseable {
         } catch (TxnException e) {
             throw e;
         } catch (RuntimeException e) {
-            if (SqlErrors.isUnchecked(e)) { // some drivers report a lost connection in this way
+            if (e.getCause() instanceof SQLException) { // some drivers report a lost connection in this way
                 throw new SQLException(e.getMessage(), e);
             }
             throw e;
         }
     }
 
-    private PooledXa borrow() throws SQLException {
-        for (PooledXa kept = idle.poll(); kept != null; kept = idle.poll()) {
+    private XaSession borrow() throws SQLException {
+        for (XaSession kept = idle.poll(); kept != null; kept = idle.poll()) {
             if (kept.isValid()) {
                 return kept;
             }
@@ -69,7 +68,7 @@ final class ControlConnections implements AutoCloseable {
         return connector.connect();
     }
 
-    private void giveBack(PooledXa connection) {
+    private void giveBack(XaSession connection) {
         if (!idle.offer(connection)) {
             connection.close();
         } else if (closed) {
@@ -78,7 +77,7 @@ final class ControlConnections implements AutoCloseable {
     }
 
     private void closeIdle() {
-        for (PooledXa kept = idle.poll(); kept != null; kept = idle.poll()) {
+        for (XaSession kept = idle.poll(); kept != null; kept = idle.poll()) {
             kept.close();
         }
     }

@@ -1,9 +1,11 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.jdbc.internal.xa;
 
+import io.coordkit.internal.sql.Statements.Call;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -17,23 +19,15 @@ import java.util.function.Consumer;
 final class BoundedCall {
     private BoundedCall() {}
 
-    /** A call to a database. */
-    @FunctionalInterface
-    interface Question<T> {
-        T ask() throws SQLException;
-    }
-
     /**
      * Makes a call and returns its answer.
      *
      * @param late gets an answer that comes after the timeout, to close it
      * @throws SQLException if there is no answer in time, this thread is interrupted, or the call fails
      */
-    static <T> T ask(String database, Duration timeout, Question<T> question, Consumer<T> late) throws SQLException {
+    static <T> T ask(Executor newThread, Duration timeout, Call<T> question, Consumer<T> late) throws SQLException {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        Thread asking = new Thread(() -> complete(answer, question, late), "coordkit-xa-connect-" + database);
-        asking.setDaemon(true);
-        asking.start();
+        newThread.execute(() -> complete(answer, question, late));
         try {
             return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
@@ -52,9 +46,9 @@ final class BoundedCall {
         }
     }
 
-    private static <T> void complete(CompletableFuture<T> answer, Question<T> question, Consumer<T> late) {
+    private static <T> void complete(CompletableFuture<T> answer, Call<T> question, Consumer<T> late) {
         try {
-            T given = question.ask();
+            T given = question.run();
             if (!answer.complete(given)) {
                 late.accept(given);
             }

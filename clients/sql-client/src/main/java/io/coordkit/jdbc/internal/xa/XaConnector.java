@@ -1,0 +1,86 @@
+package io.coordkit.jdbc.internal.xa;
+
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Statements.Call;
+import io.coordkit.jdbc.internal.Overruns;
+import io.coordkit.sql.JdbcUrl;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import javax.sql.XADataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens XA connections to one database. The data source is only called on this connector's threads, so it never sees the
+ * tenant of a caller. Create the connector on the thread that opens the coordinator or participant. Thread-safe.
+ */
+public final class XaConnector {
+    private static final Logger log = LoggerFactory.getLogger(XaConnector.class);
+
+    private final String database;
+    private final XADataSource source;
+    private final Duration answerLimit;
+    private final Threads threads = Threads.ofOpener();
+    private final Overruns overruns = new Overruns(threads);
+
+    /**
+     * Does not connect yet.
+     *
+     * @param database the name of the database in messages
+     * @param answerLimit the limit for opening a connection, and for an answer unless the data source sets one
+     */
+    public XaConnector(String database, XADataSource source, Duration answerLimit) {
+        this.database = database;
+        this.source = source;
+        this.answerLimit = answerLimit;
+    }
+
+    /** Work on one connection. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T run(XaSession session) throws SQLException;
+    }
+
+    /**
+     * Checks that the database keeps its commits, and runs the work of the start on a connection of its own.
+     *
+     * @throws SQLException also if all this takes longer than the limit for one answer
+     * @throws io.coordkit.ConfigurationException if the database is unsuitable
+     */
+    public <T> T start(Work<T> work) throws SQLException {
+        return bounded(
+                () -> {
+                    try (XaSession session = XaSession.open(source, answerLimit, overruns)) {
+                        check(session);
+                        return work.run(session);
+                    }
+                },
+                late -> {});
+    }
+
+    private void check(XaSession session) throws SQLException {
+        String url = String.valueOf(session.connection().getMetaData().getURL());
+        if (!session.sourceHasLimit() && session.dialect().timeoutUnit(url).isPresent()) {
+            log.warn(
+                    "The data source of database '{}' has no socketTimeout. If its server accepts connections but does"
+                            + " not answer, threads that open a connection wait without limit. Set socketTimeout and"
+                            + " connectTimeout",
+                    database);
+        }
+        session.dialect().requireDurable(session, JdbcUrl.place(url));
+    }
+
+    /** @throws SQLException if no connection can be opened within the limit */
+    XaSession connect() throws SQLException {
+        return bounded(() -> XaSession.open(source, answerLimit, overruns), XaSession::close);
+    }
+
+    private <T> T bounded(Call<T> call, Consumer<T> late) throws SQLException {
+        return BoundedCall.ask(task -> threads.start("coordkit-xa-connect-" + database, task), answerLimit, call, late);
+    }
+
+    String database() {
+        return database;
+    }
+}

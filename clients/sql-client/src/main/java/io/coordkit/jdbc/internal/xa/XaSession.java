@@ -1,0 +1,125 @@
+package io.coordkit.jdbc.internal.xa;
+
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.jdbc.internal.LimitedStatements;
+import io.coordkit.jdbc.internal.Overruns;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One XA connection. It is in auto-commit mode while it has no branch. Statements that run through this class are ended
+ * on the server if they take too long. Not thread-safe, except for {@link #abort} and {@link #close}.
+ */
+public final class XaSession extends LimitedStatements implements AutoCloseable {
+    private static final int VALIDATION_SECONDS = 2;
+
+    private final XAConnection physical;
+    private final XAResource xa;
+    private final Overruns overruns;
+    private final boolean sourceHasLimit;
+    private volatile boolean isBroken;
+
+    private XaSession(
+            XAConnection physical, Connection connection, Duration limit, boolean sourceHasLimit, Overruns overruns)
+            throws SQLException {
+        super(connection, Dialect.of(connection), limit);
+        this.physical = physical;
+        this.xa = physical.getXAResource();
+        this.overruns = overruns;
+        this.sourceHasLimit = sourceHasLimit;
+    }
+
+    /**
+     * Opens a connection. This may block without limit.
+     *
+     * @param answerLimit how long the connection waits for an answer, unless its data source sets a limit
+     */
+    static XaSession open(XADataSource source, Duration answerLimit, Overruns overruns) throws SQLException {
+        XAConnection physical = source.getXAConnection();
+        try {
+            Connection connection = physical.getConnection();
+            int ofSource = connection.getNetworkTimeout();
+            if (ofSource == 0) {
+                connection.setNetworkTimeout(Runnable::run, Math.toIntExact(answerLimit.toMillis()));
+            }
+            Duration limit = ofSource == 0 ? answerLimit : Duration.ofMillis(ofSource);
+            XaSession session = new XaSession(physical, connection, limit, ofSource != 0, overruns);
+            if (!connection.getAutoCommit()) {
+                session.dialect().endAbandonedTransaction(connection); // switching auto-commit on would commit it
+                connection.setAutoCommit(true);
+            }
+            return session;
+        } catch (SQLException | RuntimeException e) {
+            physical.close();
+            throw e;
+        }
+    }
+
+    public XAResource xa() {
+        return xa;
+    }
+
+    /** Whether the data source itself limits the wait for an answer. */
+    boolean sourceHasLimit() {
+        return sourceHasLimit;
+    }
+
+    /**
+     * Makes a call of the driver that may commit, such as an XA prepare, with the time limit of a statement.
+     *
+     * @throws java.sql.SQLTimeoutException if the call was cancelled. Its result is then unknown
+     */
+    public <T> T commitBy(Call<T> call) throws SQLException {
+        connection().clearWarnings();
+        return run(null, call);
+    }
+
+    @Override
+    protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
+        overruns.watch(this);
+        try {
+            return super.run(statement, call);
+        } finally {
+            overruns.forget(this);
+        }
+    }
+
+    @Override
+    protected void notRestored(Exception failure) {
+        isBroken = true;
+    }
+
+    /** Whether the connection can be used again. Takes a round trip. */
+    public boolean isValid() {
+        try {
+            return !isBroken && connection().isValid(VALIDATION_SECONDS);
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Closes the connection at once, even if a statement is running. H2 cannot do that, and waits for the statement. */
+    public void abort() {
+        try {
+            connection().abort(Runnable::run);
+        } catch (SQLException e) {
+            // It is closed in any case.
+        }
+        close();
+    }
+
+    @Override
+    public void close() {
+        try {
+            physical.close();
+        } catch (SQLException e) {
+            // The connection is not used again.
+        }
+    }
+}
