@@ -61,6 +61,7 @@
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <caffeine.version>3.2.2</caffeine.version>
     <checker-qual.version>3.55.1</checker-qual.version>
+    <commons-dbcp2.version>2.13.0</commons-dbcp2.version>
     <commons-io.version>2.20.0</commons-io.version>
     <commons-pool2.version>2.12.0</commons-pool2.version>
     <cosid.version>2.13.3</cosid.version>
@@ -172,6 +173,11 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-dbcp2</artifactId>
+        <version>${commons-dbcp2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

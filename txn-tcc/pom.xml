@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
+      <artifactId>sql-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
       <artifactId>txn-core</artifactId>
     </dependency>
     <dependency>

@@ -29,14 +29,17 @@ final class Parts {
     private Parts() {}
 
     static void open(Settings settings, CoordObserver observer, Coordkit.Builder builder) {
-        settings.refuseNamesOtherThan(Set.of("locks", "ids", "tcc", "two-phase"));
+        settings.refuseNamesOtherThan(Set.of("locks", "ids", "tcc", "two-phase", "schema"));
+        Map<String, String> shared = settings.text("schema")
+                .map(schema -> Map.of("schema", schema, "worker-schema", schema))
+                .orElse(Map.of());
         Settings ids = settings.below("ids");
         Map<String, IdGeneratorProvider> providers = new TreeMap<>();
         for (String tag : ids.names()) {
             providers.put(tag, generatorProvider(tag, ids.below(tag).requireText("type")));
         }
 
-        Settings lockSettings = settings.below("locks");
+        Settings lockSettings = settings.below("locks").withDefaults(shared);
         if (!lockSettings.names().isEmpty()) {
             LockClient locks = Locks.open(lockSettings.requireText("uri"), lockSettings, observer);
             builder.opened.push(locks);
@@ -46,7 +49,7 @@ final class Parts {
 
         List<IdGenerator> generators = new ArrayList<>();
         providers.forEach((tag, provider) -> {
-            Settings own = ids.below(tag);
+            Settings own = ids.below(tag).withDefaults(shared);
             own.requireText("type");
             IdGenerator generator = provider.begin(tag, own, observer);
             builder.opened.push(generator);
@@ -56,7 +59,7 @@ final class Parts {
         });
         ids.refuseUnread();
 
-        Settings tccSettings = settings.below("tcc");
+        Settings tccSettings = settings.below("tcc").withDefaults(shared);
         if (!tccSettings.names().isEmpty()) {
             Tcc tcc = ServiceLoader.load(TccProvider.class)
                     .findFirst()
@@ -68,7 +71,7 @@ final class Parts {
             tccSettings.refuseUnread();
         }
 
-        Settings twoPhaseSettings = settings.below("two-phase");
+        Settings twoPhaseSettings = settings.below("two-phase").withDefaults(shared);
         if (!twoPhaseSettings.names().isEmpty()) {
             TwoPhase twoPhase = ServiceLoader.load(TwoPhaseProvider.class)
                     .findFirst()

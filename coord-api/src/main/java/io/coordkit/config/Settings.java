@@ -115,11 +115,14 @@ public final class Settings {
     }
 
     /**
-     * Returns these settings with default values for keys that are not set. A key that was read in one of the two
+     * Returns these settings with default values for keys that are not set, in addition to earlier defaults.
+     * A key that was read in one of the two
      * objects counts as read in both.
      */
     public Settings withDefaults(Map<String, String> others) {
-        return new Settings(prefix, values, Map.copyOf(others), read, clients);
+        Map<String, String> all = new TreeMap<>(defaults);
+        all.putAll(others);
+        return new Settings(prefix, values, Map.copyOf(all), read, clients);
     }
 
     /** Returns the whole key of a setting, for example {@code coordkit.locks.uri} for {@code uri}. For messages. */

@@ -114,6 +114,12 @@ public interface Dialect {
     /** Makes the server roll back a transaction that sends no statement for that long, in whole seconds. */
     Setting limitSilence(Duration limit);
 
+    /**
+     * Reads the connection's role. Returns a setting that returns to this role until the transaction ends, after the
+     * application's code has changed it for that transaction.
+     */
+    Setting currentRole(Statements sql) throws SQLException;
+
     // Statements
 
     /** An expression for the current time by the database's clock, in milliseconds since 1970 UTC. */

@@ -160,6 +160,12 @@ enum H2Dialect implements Dialect {
         return Setting.NONE;
     }
 
+    /** An account has all its roles at once. */
+    @Override
+    public Setting currentRole(Statements sql) {
+        return Setting.NONE;
+    }
+
     @Override
     public String nowMillis() {
         return "CAST(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP(3)) * 1000 AS BIGINT)";

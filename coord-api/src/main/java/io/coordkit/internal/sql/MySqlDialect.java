@@ -223,6 +223,12 @@ enum MySqlDialect implements Dialect {
         return session("wait_timeout", limit);
     }
 
+    /** Roles cannot be changed for one transaction. */
+    @Override
+    public Setting currentRole(Statements sql) {
+        return Setting.NONE;
+    }
+
     private static Setting session(String name, Duration value) {
         String earlier = "@coordkit_" + name;
         return new Setting(

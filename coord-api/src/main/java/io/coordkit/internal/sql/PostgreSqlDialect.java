@@ -196,6 +196,12 @@ enum PostgreSqlDialect implements Dialect {
         return local("idle_in_transaction_session_timeout", limit);
     }
 
+    @Override
+    public Setting currentRole(Statements sql) throws SQLException {
+        String role = sql.one(row -> row.getString(1), "SELECT quote_literal(current_setting('role'))");
+        return new Setting("SELECT set_config('role', " + role + ", TRUE)", "");
+    }
+
     /** Unlike {@code SET LOCAL}, this also works for a statement that follows in the same round trip. */
     private static Setting local(String name, Duration value) {
         return new Setting("SELECT set_config('" + name + "', '" + value.toMillis() + "', TRUE)", "");

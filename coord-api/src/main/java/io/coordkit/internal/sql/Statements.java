@@ -121,20 +121,25 @@ public class Statements {
      * if this process freezes.
      */
     public final <T> T with(Setting setting, Call<T> statements) throws SQLException {
-        if (setting.equals(Setting.NONE)) {
+        if (setting.equals(Setting.NONE) || (setting.reset().isEmpty() && connection.getAutoCommit())) {
+            return sendingFirst(setting, statements);
+        }
+        execute(setting.set());
+        try {
             return statements.run();
+        } finally {
+            reset(setting);
         }
+    }
+
+    /** Sends a setting that ends with its transaction before each of these statements, in the same round trip. */
+    public final <T> T sendingFirst(Setting setting, Call<T> statements) throws SQLException {
         String outer = prefix;
-        if (setting.reset().isEmpty() && connection.getAutoCommit()) {
-            prefix = setting.set() + "; ";
-        } else {
-            execute(setting.set());
-        }
+        prefix = setting.equals(Setting.NONE) ? outer : setting.set() + "; ";
         try {
             return statements.run();
         } finally {
             prefix = outer;
-            reset(setting);
         }
     }
 

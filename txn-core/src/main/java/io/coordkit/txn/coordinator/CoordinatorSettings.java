@@ -1,13 +1,10 @@
 package io.coordkit.txn.coordinator;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.pool.HikariPool.PoolInitializationException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.Secrets;
-import io.coordkit.internal.sql.StartFailure;
+import io.coordkit.jdbc.internal.OwnPool;
+import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.core.FileTxnLog;
@@ -82,41 +79,31 @@ public final class CoordinatorSettings {
         Optional<Object> client = settings.client(uri);
         if (client.isPresent()) {
             if (client.get() instanceof DataSource dataSource) {
-                return SqlTxnLog.using(dataSource);
+                return sqlLog(dataSource, settings);
             }
             throw new ConfigurationException(
                     prefix + ".log is '" + uri + "', but a transaction log needs a DataSource, and" + " this is a "
                             + client.get().getClass().getName());
         }
         if (uri.startsWith("jdbc:")) {
-            HikariDataSource pool = pool(prefix, uri, settings);
+            OwnPool pool = OwnPool.open(
+                    new UrlSource(uri, UrlSource.login(settings, ""), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
+                    "coordkit-txn-log",
+                    CoordinatorThreads.LOG_CONNECTIONS,
+                    ANSWER_TIMEOUT,
+                    "The database of the transaction log (" + prefix + ".log is '" + JdbcUrl.place(uri) + "')");
             opened.push(pool::close);
-            return SqlTxnLog.using(pool);
+            return sqlLog(pool, settings);
         }
         TxnLog files = FileTxnLog.open(uri(uri, prefix + ".log"));
         opened.push(files::close);
         return files;
     }
 
-    private static HikariDataSource pool(String prefix, String url, Settings settings) {
-        HikariConfig config = new HikariConfig();
-        config.setPoolName("coordkit-txn-log");
-        config.setMaximumPoolSize(CoordinatorThreads.LOG_CONNECTIONS);
-        config.setMinimumIdle(1);
-        config.setJdbcUrl(JdbcUrl.bounded(url, CONNECT_TIMEOUT, ANSWER_TIMEOUT));
-        settings.text("user").ifPresent(config::setUsername);
-        settings.text("password").ifPresent(config::setPassword);
-        try {
-            return new HikariDataSource(config);
-        } catch (PoolInitializationException e) {
-            throw StartFailure.of("The database of the transaction log", e);
-        } catch (RuntimeException e) {
-            Throwable reason = e.getCause() == null ? e : e.getCause();
-            throw new ConfigurationException(
-                    prefix + ".log (or jdbc-url) '" + JdbcUrl.place(url) + "' cannot be used: "
-                            + Secrets.hide(String.valueOf(reason.getMessage())),
-                    Secrets.hide(e));
-        }
+    private static TxnLog sqlLog(DataSource source, Settings settings) {
+        return settings.text("schema")
+                .map(schema -> SqlTxnLog.using(source, schema))
+                .orElseGet(() -> SqlTxnLog.using(source));
     }
 
     private static BranchEndpoint endpoint(String name, String address, Settings settings, Duration callTimeout) {

@@ -2,11 +2,12 @@ package io.coordkit.txn.core;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.sql.StartFailure;
-import io.coordkit.sql.CommitDurability;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -26,8 +27,6 @@ import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,8 +35,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
 
 /**
  * The transaction log in the tables {@code coordkit_txn_log} and {@code coordkit_txn_coordinator} of a PostgreSQL,
@@ -66,10 +63,10 @@ public final class SqlTxnLog implements TransactionalLog {
     private final LeaseTable leases;
     private final DecisionLimit limit;
 
-    private SqlTxnLog(LogDatabase database, DatabaseKind dialect, boolean hasFacts, DecisionLimit limit) {
+    private SqlTxnLog(LogDatabase database, LogTable table, LeaseTable leases, DecisionLimit limit) {
         this.database = database;
-        this.table = new LogTable(dialect, hasFacts);
-        this.leases = new LeaseTable(dialect, hasFacts);
+        this.table = table;
+        this.leases = leases;
         this.limit = limit;
     }
 
@@ -79,49 +76,72 @@ public final class SqlTxnLog implements TransactionalLog {
      *
      * @param dataSource preferably a pool, because each call takes a connection and returns it. A coordinator uses up
      *     to 32 connections at the same time, half of them for applications' local work. With fewer connections,
-     *     lengthy work can delay decisions
+     *     lengthy work can delay decisions. While a coordinator uses the log, the log keeps up to two spare connections
+     *     of a large pool; see {@code docs/production.md}
      * @throws ConfigurationException if the database could lose acknowledged commits (H2 without {@code WRITE_DELAY=0},
      *     or PostgreSQL with {@code synchronous_commit} off), is not supported, or refuses the tables
      * @throws BackendUnreachableException if the database does not answer
      */
     public static TransactionalLog using(DataSource dataSource) {
-        Jdbi jdbi = ParsedSql.sharedWith(Jdbi.create(new BoundedConnections(dataSource)));
-        try {
-            return jdbi.withHandle(handle -> {
-                Connection connection = handle.getConnection();
-                LogDatabase.commitEachStatement(connection);
-                CommitDurability.require(connection);
-                SqlSchema.ensure(connection, LogTable.NAME, SqlTxnLog.class);
-                SqlSchema.ensure(connection, LeaseTable.NAME, SqlTxnLog.class);
-                DatabaseKind dialect = DatabaseKind.of(connection);
-                boolean hasFacts = FactColumns.ensure(connection, dialect);
-                return new SqlTxnLog(new LogDatabase(jdbi), dialect, hasFacts, DecisionLimit.of(connection));
-            });
-        } catch (JdbiException | SQLException e) {
-            throw StartFailure.of("The database of the transaction log", e);
-        }
+        return open(dataSource, Optional.empty());
+    }
+
+    /**
+     * Opens the log like {@link #using(DataSource)}, with its tables in the given schema.
+     *
+     * @param schema an existing schema, which is a database on MySQL and MariaDB
+     */
+    public static TransactionalLog using(DataSource dataSource, String schema) {
+        return open(dataSource, Optional.of(schema));
+    }
+
+    private static TransactionalLog open(DataSource dataSource, Optional<String> schema) {
+        SqlClient client = new SqlClient(dataSource, "The database of the transaction log");
+        return client.start(schema, (session, tables) -> {
+            Tables.requireEmptyTexts(session);
+            Table log = tables.ensure(session, LogTable.NAME, SqlTxnLog.class);
+            Table leases = tables.ensure(session, LeaseTable.NAME, SqlTxnLog.class);
+            boolean hasFacts = FactColumns.ensure(session, log, SqlTxnLog.class);
+            Dialect dialect = session.dialect();
+            Dialect.SizeLimit largest = dialect.largestValue(session);
+            return new SqlTxnLog(
+                    new LogDatabase(client),
+                    new LogTable(dialect, log, hasFacts, dialect.currentRole(session)),
+                    new LeaseTable(dialect, leases, log, hasFacts),
+                    new DecisionLimit(largest.bytes(), largest.name()));
+        });
     }
 
     @Override
     public CoordinatorLease join(String name, Duration lease) {
         TxnNames.coordinatorName(name);
         LogArguments.lease(lease);
-        return database.inTransaction(
-                "joining of coordinator '" + name + "'", handle -> leases.join(handle, name, lease));
+        CoordinatorLease joined = database.inTransaction(
+                "joining of coordinator '" + name + "'", session -> leases.join(session, name, lease));
+        database.joined(joined.coordinator());
+        return joined;
     }
 
     @Override
     public Optional<CoordinatorLease> renew(String coordinator, Duration lease) {
         TxnNames.coordinator(coordinator);
         LogArguments.lease(lease);
-        return database.ask(
-                "renewal of coordinator '" + coordinator + "'", handle -> leases.renew(handle, coordinator, lease));
+        Optional<CoordinatorLease> renewed = database.ask(
+                "renewal of coordinator '" + coordinator + "'", session -> leases.renew(session, coordinator, lease));
+        if (renewed.isEmpty()) {
+            database.left(coordinator); // a replaced coordinator never leaves
+        }
+        return renewed;
     }
 
     @Override
     public void leave(String coordinator) {
         TxnNames.coordinator(coordinator);
-        database.run("leaving of coordinator '" + coordinator + "'", handle -> LeaseTable.leave(handle, coordinator));
+        try {
+            database.ask("leaving of coordinator '" + coordinator + "'", session -> leases.leave(session, coordinator));
+        } finally {
+            database.left(coordinator);
+        }
     }
 
     @Override
@@ -142,7 +162,7 @@ public final class SqlTxnLog implements TransactionalLog {
     private TxnRecord write(TxnProposal proposal, TxnFacts facts) {
         return database.ask(
                 "decision " + proposal.decision() + " of '" + proposal.gid() + "'",
-                handle -> table.decide(handle, proposal, facts));
+                session -> table.decide(session, proposal, facts));
     }
 
     @Override
@@ -157,9 +177,9 @@ public final class SqlTxnLog implements TransactionalLog {
 
     private TxnRecord write(TxnProposal commit, TxnFacts facts, Work work) {
         try {
-            return database.ask(
+            return database.askWithWork(
                     "decision " + commit.decision() + " of '" + commit.gid() + "' with local work",
-                    handle -> table.decide(handle, commit, facts, work));
+                    session -> table.decide(session, commit, facts, work));
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 throw new WorkFailedException(commit.gid(), e);
@@ -178,11 +198,11 @@ public final class SqlTxnLog implements TransactionalLog {
             try {
                 return decision.get();
             } catch (TxnException e) {
-                boolean exceeded = !(e instanceof WorkFailedException) && DecisionLimit.isExceeded(e);
+                boolean exceeded = !(e instanceof WorkFailedException) && Failure.of(e) == Failure.TOO_LARGE;
                 if (proposal.branches().isEmpty() || !exceeded) {
                     throw e;
                 }
-                tooLarge = Optional.of("its branches are too large for the log's database: " + LogDatabase.why(e));
+                tooLarge = Optional.of("its branches are too large for the log's database: " + Failure.reason(e));
             }
         }
         DecisionLimit.Replacement replacement = DecisionLimit.replace(proposal, facts, tooLarge.get());
@@ -196,10 +216,8 @@ public final class SqlTxnLog implements TransactionalLog {
     @Override
     public Optional<TxnRecord> resolve(TxnProposal abort) {
         try {
-            return database.ask(
-                    "resolution of '" + abort.gid() + "'",
-                    failure -> false,
-                    handle -> table.resolve(handle, abort, leases));
+            return database.askUnlessLocked(
+                    "resolution of '" + abort.gid() + "'", session -> table.resolve(session, abort, leases));
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 return Optional.empty();
@@ -211,20 +229,20 @@ public final class SqlTxnLog implements TransactionalLog {
     @Override
     public void finish(List<String> gids) {
         if (!gids.isEmpty()) {
-            database.run("end of " + gids.size() + " transactions", handle -> LogTable.finish(handle, gids));
+            database.ask("end of " + gids.size() + " transactions", session -> table.finish(session, gids));
         }
     }
 
     @Override
     public Optional<TxnStatus> status(String gid) {
         TxnNames.gid(gid);
-        return database.ask("state of '" + gid + "'", handle -> LogTable.status(handle, gid));
+        return database.ask("state of '" + gid + "'", session -> table.status(session, gid));
     }
 
     @Override
     public List<TxnStatus> unfinished(int limit) {
         LogArguments.limit(limit);
-        return database.ask("list of unfinished transactions", handle -> LogTable.unfinished(handle, limit));
+        return database.ask("list of unfinished transactions", session -> table.unfinished(session, limit));
     }
 
     @Override
@@ -232,47 +250,47 @@ public final class SqlTxnLog implements TransactionalLog {
         LogArguments.limit(limit);
         return states.isEmpty()
                 ? List.of()
-                : database.ask("list of transactions", handle -> table.list(handle, states, minAge, limit));
+                : database.ask("list of transactions", session -> table.list(session, states, minAge, limit));
     }
 
     @Override
     public void needAttention(String gid, String note) {
         TxnNames.gid(gid);
-        database.run("mark on '" + gid + "'", handle -> LogTable.needAttention(handle, gid, LogRules.note(note)));
+        database.ask("mark on '" + gid + "'", session -> table.needAttention(session, gid, LogRules.note(note)));
     }
 
     @Override
     public Optional<TxnRecord> retry(String gid, String coordinator) {
         TxnNames.gid(gid);
         TxnNames.coordinator(coordinator);
-        return database.inTransaction("retry of '" + gid + "'", handle -> LeaseTable.retry(handle, coordinator, gid));
+        return database.inTransaction("retry of '" + gid + "'", session -> leases.retry(session, coordinator, gid));
     }
 
     @Override
     public void finishByHand(String gid, String note) {
         TxnNames.gid(gid);
-        database.run("end by hand of '" + gid + "'", handle -> LogTable.finishByHand(handle, gid, LogRules.note(note)));
+        database.ask("end by hand of '" + gid + "'", session -> table.finishByHand(session, gid, LogRules.note(note)));
     }
 
     @Override
     public int purge(Duration retention, int limit) {
         LogArguments.limit(limit);
-        return database.ask("purge", handle -> {
-            leases.purge(handle, retention);
-            return table.purge(handle, retention, limit);
+        return database.ask("purge", session -> {
+            leases.purge(session, retention);
+            return table.purge(session, retention, limit);
         });
     }
 
     @Override
     public Optional<TxnRecord> find(String gid) {
         TxnNames.gid(gid);
-        return database.ask("reading of '" + gid + "'", handle -> LogTable.find(handle, gid));
+        return database.ask("reading of '" + gid + "'", session -> table.find(session, gid));
     }
 
     @Override
     public Optional<TxnFacts> facts(String gid) {
         TxnNames.gid(gid);
-        return database.ask("reading of '" + gid + "'", handle -> table.facts(handle, gid));
+        return database.ask("reading of '" + gid + "'", session -> table.facts(session, gid));
     }
 
     @Override
@@ -287,7 +305,7 @@ public final class SqlTxnLog implements TransactionalLog {
 
     private List<TxnRecord> claim(Claim claim, int limit) {
         LogArguments.limit(limit);
-        return new SqlClaims(database, leases, claim).next(limit);
+        return new SqlClaims(database, table, leases, claim).next(limit);
     }
 
     @Override
@@ -296,5 +314,7 @@ public final class SqlTxnLog implements TransactionalLog {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        database.close();
+    }
 }

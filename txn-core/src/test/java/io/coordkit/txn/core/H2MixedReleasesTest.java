@@ -3,7 +3,6 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.core.internal.files.LogFrame;
-import io.coordkit.txn.core.internal.sql.FactColumns;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
 import java.nio.file.Files;
@@ -39,7 +38,9 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         assertThat(log.claim(coordinator, "tcc", any -> false, 10)).isEmpty();
         assertThat(log.claim(coordinator, "tcc", any -> true, 10)).hasSize(2);
 
-        Jdbi.create(database()).useHandle(handle -> handle.execute(FactColumns.ALTER_H2));
+        Jdbi.create(database())
+                .useHandle(handle -> handle.execute("ALTER TABLE coordkit_txn_log ADD COLUMN (kind VARCHAR(16),"
+                        + " abort_code VARCHAR(24), abort_participant VARCHAR(64), traceparent VARCHAR(55))"));
         TxnLog later = SqlTxnLog.using(database());
         decide(later, "gid-2");
         assertThat(later.facts("gid-2")).hasValue(FACTS);

@@ -1,6 +1,6 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Dialect;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,12 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Lets only one thread of a participant use the row of a branch at a time, if the database is H2. Thread-safe.
+ * Lets only one thread of a participant use the row of a branch at a time, if the database needs that. Thread-safe.
  *
- * <p>H2 can damage a row if one transaction rolls back while another one waits for that row. The row and its indexes
- * then differ, and every later update of the row fails. A refused call rolls back, so two calls of one branch could
- * block that branch for ever. This was seen with H2 2.4.240 and 2.5.252, for databases in a file. With other databases,
- * the lock on the row is enough.
+ * <p>H2 can damage a row if one transaction rolls back while another one waits for that row. A refused call rolls back,
+ * so two calls of one branch could block that branch for ever. With other databases, the lock on the row is enough.
  */
 final class BranchTurns {
     private final boolean needed;
@@ -24,8 +22,8 @@ final class BranchTurns {
 
     private record Branch(String gid, String id) {}
 
-    BranchTurns(DatabaseKind kind) {
-        needed = kind == DatabaseKind.H2;
+    BranchTurns(Dialect dialect) {
+        needed = dialect.damagesAwaitedRows();
     }
 
     /**

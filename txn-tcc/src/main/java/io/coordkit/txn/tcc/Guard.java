@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.jdbc.internal.Session;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
@@ -92,18 +93,18 @@ final class Guard<P> {
      *
      * @throws RefusedException if the call is refused; the caller must roll back
      */
-    void carryOut(Handle handle, BranchCall call) throws SQLException {
+    void carryOut(Session session, BranchCall call) throws SQLException {
         switch (call.operation()) {
-            case TRY -> reserve(handle, call);
-            case CONFIRM -> confirm(handle, call);
-            case CANCEL -> cancel(handle, call);
+            case TRY -> reserve(session, call);
+            case CONFIRM -> confirm(session, call);
+            case CANCEL -> cancel(session, call);
             case CAN_COMMIT, PRE_COMMIT ->
                 throw new RefusedException(
                         Code.UNSUPPORTED, call + " came to a participant that does not support three-phase commits");
         }
     }
 
-    private void reserve(Handle handle, BranchCall call) throws SQLException {
+    private void reserve(Session session, BranchCall call) throws SQLException {
         String home = call.origin().home();
         if (!homes.isEmpty() && !homes.contains(home)) {
             throw new RefusedException(
@@ -113,22 +114,22 @@ final class Guard<P> {
                             + ". Correct the log's name on the coordinators, by home(...) or the setting"
                             + " coordkit.tcc.home, or add asks(...) for that log to the participant");
         }
-        GuardRow row = table.enter(handle, call, GuardRow.State.TRIED);
+        GuardRow row = table.enter(session, call, GuardRow.State.TRIED);
         if (row.isNew()) {
-            mayRefuse(handle, call, lent -> participant.onTry(lent, call, payload(call)));
+            mayRefuse(session, call, lent -> participant.onTry(lent, call, payload(call)));
             return;
         }
         row.admit(call);
         if (row.state() == GuardRow.State.CANCELLED) {
             throw new RefusedException(Code.LATE_TRY, call + " came after the cancel of its branch");
         }
-        table.write(handle, call, row.state());
+        table.write(session, call, row.state());
     }
 
-    private void confirm(Handle handle, BranchCall call) throws SQLException {
-        GuardRow row = table.find(handle, call).orElse(null);
+    private void confirm(Session session, BranchCall call) throws SQLException {
+        GuardRow row = table.find(session, call).orElse(null);
         if (row == null) {
-            if (table.mayBeDeleted(handle, call)) {
+            if (table.mayBeDeleted(session, call)) {
                 log.warn(
                         "{} succeeds without proof: its transaction is older than the retention, so the branch was"
                                 + " confirmed before and its row deleted",
@@ -141,14 +142,14 @@ final class Guard<P> {
         if (row.state() == GuardRow.State.CANCELLED) {
             throw new RefusedException(Code.WRONG_STATE, call + " found its branch cancelled");
         }
-        table.write(handle, call, GuardRow.State.CONFIRMED);
+        table.write(session, call, GuardRow.State.CONFIRMED);
         if (row.state() == GuardRow.State.TRIED) {
-            mustNotRefuse(handle, call, lent -> participant.onConfirm(lent, call, payload(call)));
+            mustNotRefuse(session, call, lent -> participant.onConfirm(lent, call, payload(call)));
         }
     }
 
-    private void cancel(Handle handle, BranchCall call) throws SQLException {
-        GuardRow row = table.enter(handle, call, GuardRow.State.CANCELLED);
+    private void cancel(Session session, BranchCall call) throws SQLException {
+        GuardRow row = table.enter(session, call, GuardRow.State.CANCELLED);
         if (row.isNew()) {
             return;
         }
@@ -156,9 +157,9 @@ final class Guard<P> {
         if (row.state() == GuardRow.State.CONFIRMED) {
             throw new RefusedException(Code.WRONG_STATE, call + " found its branch confirmed");
         }
-        table.write(handle, call, GuardRow.State.CANCELLED);
+        table.write(session, call, GuardRow.State.CANCELLED);
         if (row.state() == GuardRow.State.TRIED) {
-            mustNotRefuse(handle, call, lent -> participant.onCancel(lent, call, payload(call)));
+            mustNotRefuse(session, call, lent -> participant.onCancel(lent, call, payload(call)));
         }
     }
 
@@ -178,9 +179,9 @@ final class Guard<P> {
      * Runs the business logic of a try, which may refuse. If the logic does something forbidden, such as a commit, the
      * try is refused. The coordinator would repeat a failed try, and every repetition would fail again.
      */
-    private void mayRefuse(Handle handle, BranchCall call, Business business) throws SQLException {
+    private void mayRefuse(Session session, BranchCall call, Business business) throws SQLException {
         try {
-            lend(handle, call, business);
+            lend(session, call, business);
         } catch (RuntimeException | SQLException e) {
             Optional<String> forbidden = BorrowedConnection.forbidden(e);
             if (e instanceof RefusedException || forbidden.isEmpty()) {
@@ -195,9 +196,9 @@ final class Guard<P> {
      * Runs the business logic of a confirm or cancel. If the logic refuses, this counts as a failure, and the call is
      * repeated.
      */
-    private void mustNotRefuse(Handle handle, BranchCall call, Business business) throws SQLException {
+    private void mustNotRefuse(Session session, BranchCall call, Business business) throws SQLException {
         try {
-            lend(handle, call, business);
+            lend(session, call, business);
         } catch (RefusedException e) {
             throw new TxnException(call + " was refused by the participant; only a try may be refused", e);
         }
@@ -213,9 +214,9 @@ final class Guard<P> {
      * <p>A stored procedure could still commit the transaction. So the row is marked as in doubt while a procedure
      * runs. If the procedure commits, the mark is committed too, and stays.
      */
-    private void lend(Handle handle, BranchCall call, Business business) throws SQLException {
-        BorrowedConnection lent = BorrowedConnection.of(
-                handle.getConnection(), call.gid(), inDoubt -> table.doubt(handle, call, inDoubt));
+    private void lend(Session session, BranchCall call, Business business) throws SQLException {
+        BorrowedConnection lent =
+                BorrowedConnection.of(session.connection(), call.gid(), inDoubt -> table.doubt(session, call, inDoubt));
         Connection outer = LENT_HERE.get(); // business logic can call another participant
         LENT_HERE.set(lent.connection());
         try {

@@ -1,7 +1,9 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.Backoff;
 import io.coordkit.internal.LogContext;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.NoConnectionException;
+import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.ParticipantBusyException;
@@ -19,10 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.ConnectionException;
-import org.jdbi.v3.core.Jdbi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,9 +59,11 @@ public final class GuardedParticipant implements BranchEndpoint {
     private static final Logger logger = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_TURN_WAIT = Duration.ofSeconds(1);
-    private static final Backoff BACKOFF = Backoff.forContention(Duration.ofMillis(1), Duration.ofMillis(64));
 
-    private final Jdbi jdbi;
+    /** Business logic may have wrapped the exception of the database, so every exception is checked. */
+    private static final Repeats AFTER_CONTENTION = new Repeats(RETRY_TIME, 1, SqlErrors::isContention);
+
+    private final Lane database;
     private final Guard<?> guard;
     private final ReservationTable reservations;
     private final ThreadPoolExecutor workers;
@@ -72,8 +75,12 @@ public final class GuardedParticipant implements BranchEndpoint {
     private final ReentrantLock rolledBack = new ReentrantLock(true);
 
     GuardedParticipant(
-            Jdbi jdbi, Guard<?> guard, ReservationTable reservations, ThreadPoolExecutor workers, Scheduler scheduler) {
-        this.jdbi = jdbi;
+            Lane database,
+            Guard<?> guard,
+            ReservationTable reservations,
+            ThreadPoolExecutor workers,
+            Scheduler scheduler) {
+        this.database = database;
         this.guard = guard;
         this.reservations = reservations;
         this.workers = workers;
@@ -83,9 +90,9 @@ public final class GuardedParticipant implements BranchEndpoint {
     /**
      * Returns a builder for a participant.
      *
-     * @param dataSource a pool with as many connections as the participant has threads. Do not share the pool with
-     *     callers that hold a connection while they wait for the outcome of a transaction. They could use up the pool.
-     *     The participant would then get no connection, and the transactions that they wait for could not continue
+     * @param dataSource a pool with as many connections as the participant has threads. Callers that hold a connection
+     *     while they wait for a transaction could use up the pool. So the participant keeps a spare connection of a
+     *     large pool; see {@code docs/production.md}. Do not share other pools with such callers
      */
     public static <P> GuardedParticipantBuilder<P> on(
             DataSource dataSource, TccParticipant<P> business, PayloadReader<P> reader) {
@@ -118,7 +125,7 @@ public final class GuardedParticipant implements BranchEndpoint {
      * @param limit the greatest number of reservations to return, 1 or greater
      */
     public List<Reservation> reservations(int limit) {
-        return jdbi.withHandle(handle -> reservations.open(handle, limit));
+        return database.call(AFTER_CONTENTION, sql -> reservations.open(sql, limit));
     }
 
     /**
@@ -137,43 +144,38 @@ public final class GuardedParticipant implements BranchEndpoint {
     }
 
     private BranchReply answer(BranchCall call) {
-        long began = scheduler.nanoTime();
         return reservations
                 .turns()
-                .run(call.gid(), call.branch(), RETRY_TIME, () -> answer(call, began))
+                .run(call.gid(), call.branch(), RETRY_TIME, () -> answerInTurn(call))
                 .orElseThrow(() ->
                         new ParticipantBusyException(call + ": an earlier call of this branch is still running", null));
     }
 
-    private BranchReply answer(BranchCall call, long began) {
-        for (int attempt = 1; ; attempt++) {
-            try {
+    private BranchReply answerInTurn(BranchCall call) {
+        AtomicInteger attempts = new AtomicInteger();
+        try {
+            return AFTER_CONTENTION.run(attempt -> {
+                attempts.set(attempt);
                 return attempt == 1 ? carryOut(call) : inTurn(call);
-            } catch (ConnectionException e) {
-                throw new TxnException(
-                        call + " got no connection to the participant's database: " + e.getMessage()
-                                + ". If the pool is used up by callers that hold a connection while they wait for a"
-                                + " transaction, give the participant a pool of its own",
-                        e);
-            } catch (RuntimeException | SQLException e) {
-                // Business logic may have wrapped the exception of the database, so every exception is checked.
-                boolean inTime = scheduler.nanoTime() - began < RETRY_TIME.toNanos();
-                String failed = call + " failed at attempt " + attempt + ": " + e;
-                if (!SqlErrors.isContention(e)) {
-                    throw new TxnException(failed, e);
-                }
-                if (!inTime) {
-                    throw new ParticipantBusyException(failed, e);
-                }
-            }
-            BACKOFF.pause(attempt);
+            });
+        } catch (NoConnectionException e) {
+            throw new TxnException(
+                    call + " got no connection to the participant's database: " + e.getMessage()
+                            + ". If the pool is used up by callers that hold a connection while they wait for a"
+                            + " transaction, give the participant a pool of its own",
+                    e);
+        } catch (RuntimeException | SQLException e) {
+            String failed = call + " failed at attempt " + attempts + ": " + e;
+            throw SqlErrors.isContention(e) ? new ParticipantBusyException(failed, e) : new TxnException(failed, e);
         }
     }
 
     private BranchReply carryOut(BranchCall call) throws SQLException {
         try {
-            jdbi.useTransaction(handle -> guard.carryOut(handle, call));
-            return new BranchReply.Done();
+            return database.once(session -> session.inTransaction(() -> {
+                guard.carryOut(session, call);
+                return new BranchReply.Done();
+            }));
         } catch (RefusedException e) {
             return e.toReply();
         }
@@ -208,5 +210,6 @@ public final class GuardedParticipant implements BranchEndpoint {
     public void close() {
         scheduler.close();
         workers.shutdown();
+        database.release();
     }
 }

@@ -2,28 +2,23 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.sql.StartFailure;
-import io.coordkit.sql.CommitDurability;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlSchema;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.coordinator.DetachedInquiries;
-import io.coordkit.txn.coordinator.Workers;
-import io.coordkit.txn.core.BoundedConnections;
-import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnProposal;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadPoolExecutor;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +52,7 @@ public final class GuardedParticipantBuilder<P> {
     private int threads = 8;
     private Duration ttl = Duration.ofSeconds(10);
     private Duration retention = Duration.ofDays(8);
+    private Optional<String> schema = Optional.empty();
     private boolean asksNobody;
 
     GuardedParticipantBuilder(DataSource dataSource, TccParticipant<P> business, PayloadReader<P> reader) {
@@ -74,6 +70,17 @@ public final class GuardedParticipantBuilder<P> {
      */
     public GuardedParticipantBuilder<P> name(String newName) {
         name = TxnNames.participant(newName);
+        return this;
+    }
+
+    /**
+     * Sets the schema of the guard's table. By default, the table is where the first connection finds it or would create
+     * it. The business logic still uses the connection's own schema.
+     *
+     * @param newSchema an existing schema, which is a database on MySQL and MariaDB
+     */
+    public GuardedParticipantBuilder<P> schema(String newSchema) {
+        schema = Optional.of(newSchema);
         return this;
     }
 
@@ -160,19 +167,23 @@ public final class GuardedParticipantBuilder<P> {
                     + "' needs a log to ask for outcomes: call asks(...), or asksNobody() if there is none,"
                     + " but not both");
         }
-        Jdbi jdbi = ParsedSql.sharedWith(Jdbi.create(new BoundedConnections(dataSource)));
-        DatabaseKind dialect = prepare(jdbi);
-        ThreadPoolExecutor workers = Workers.named("coordkit-participant", threads, MAX_QUEUE);
+        SqlClient client = new SqlClient(dataSource, "The participant's database");
+        record Found(Dialect dialect, Table table) {}
+        Found found = client.start(schema, (session, tables) -> {
+            Table table = tables.ensure(session, GuardTable.NAME, GuardedParticipant.class);
+            session.dialect().lockWait(session).ifPresent(GuardedParticipantBuilder::warnIfLong);
+            return new Found(session.dialect(), table);
+        });
+        Lane database = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
+        database.reserve();
+        ThreadPoolExecutor workers = client.threads().pool("coordkit-participant", threads, MAX_QUEUE);
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
-        ReservationTable reservations = new ReservationTable(dialect, name);
+        ReservationTable reservations = new ReservationTable(found.dialect(), found.table(), name);
+        GuardTable table = new GuardTable(found.dialect(), found.table(), name, ttl, retention);
         GuardedParticipant participant = new GuardedParticipant(
-                jdbi,
-                new Guard<>(new GuardTable(dialect, name, ttl, retention), business, reader, homes.keySet()),
-                reservations,
-                workers,
-                scheduler);
+                database, new Guard<>(table, business, reader, homes.keySet()), reservations, workers, scheduler);
         new Sweeper(
-                        jdbi,
+                        database,
                         reservations,
                         DetachedInquiries.of(homes, scheduler),
                         scheduler,
@@ -182,55 +193,21 @@ public final class GuardedParticipantBuilder<P> {
                         // The retention counts from the deadline, and a branch may end that much earlier.
                         retention.plus(TxnProposal.MAX_TIMEOUT))
                 .start();
-        log.info(
-                "Participant '{}' uses up to {} connections at the same time. If callers hold connections of the same"
-                        + " pool while they wait for a transaction, the pool needs more",
-                name,
-                threads);
+        log.info("Participant '{}' uses up to {} connections at the same time", name, threads);
         return participant;
-    }
-
-    private static DatabaseKind prepare(Jdbi jdbi) {
-        try {
-            return jdbi.withHandle(handle -> {
-                CommitDurability.require(handle.getConnection());
-                SqlSchema.ensure(handle.getConnection(), GuardTable.NAME, GuardedParticipant.class);
-                DatabaseKind dialect = DatabaseKind.of(handle.getConnection());
-                switch (dialect) {
-                    case MYSQL ->
-                        warnOfLongLockWait(
-                                handle,
-                                "SELECT @@innodb_lock_wait_timeout",
-                                "sessionVariables=innodb_lock_wait_timeout=3");
-                    case POSTGRESQL ->
-                        warnOfLongLockWait(
-                                handle,
-                                "SELECT CAST(CEIL(EXTRACT(EPOCH FROM CAST(current_setting('lock_timeout') AS INTERVAL))) AS INT)",
-                                "options=-c%20lock_timeout=3s");
-                    case H2 -> {} // its lock timeout is 1 s or less, unless the URL sets another one
-                }
-                return dialect;
-            });
-        } catch (JdbiException | SQLException e) {
-            throw StartFailure.of("The participant's database", e);
-        }
     }
 
     /**
      * Warns if the database waits long for a locked row. Coordinators repeat a call without an answer, and each
      * repeated call would block another thread.
-     *
-     * @param question asks for the time in seconds; 0 means that there is no limit
-     * @param remedy the parameter of the URL that sets another time
      */
-    private static void warnOfLongLockWait(Handle handle, String question, String remedy) {
-        int seconds = handle.createQuery(question).mapTo(Integer.class).one();
-        if (seconds == 0 || seconds > LONGEST_LOCK_WAIT_SECONDS) {
+    private static void warnIfLong(Dialect.LockWait wait) {
+        if (wait.seconds() == 0 || wait.seconds() > LONGEST_LOCK_WAIT_SECONDS) {
             log.warn(
                     "The participant's connections wait {} for a locked row. A row that stays locked can delay all"
                             + " branches for that long. Add {} to the URL of the pool",
-                    seconds == 0 ? "without limit" : seconds + " s",
-                    remedy);
+                    wait.seconds() == 0 ? "without limit" : wait.seconds() + " s",
+                    wait.remedy());
         }
     }
 }

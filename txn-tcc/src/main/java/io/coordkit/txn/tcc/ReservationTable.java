@@ -1,7 +1,9 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.OldRows;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.ResultSet;
@@ -9,24 +11,23 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.jdbi.v3.core.Handle;
 
 /** The SQL statements on the open reservations of one participant, and on its old rows in the guard table. */
 final class ReservationTable {
-    private static final String OPEN = " WHERE participant = :participant AND state = " + GuardRow.State.TRIED.code;
+    private static final String OPEN = "participant = ? AND state = " + GuardRow.State.TRIED.code;
 
+    private final Table table;
     private final String participant;
     private final String now;
     private final String free;
-    private final OldRows oldRows;
     private final BranchTurns turns;
 
-    ReservationTable(DatabaseKind dialect, String participant) {
+    ReservationTable(Dialect dialect, Table table, String participant) {
+        this.table = table;
         this.participant = participant;
         // On H2, each locked row costs the sweep one lock timeout.
         this.free = dialect.skipLocked().isEmpty() ? "" : " FOR UPDATE" + dialect.skipLocked();
         this.now = dialect.nowMillis();
-        this.oldRows = new OldRows(dialect, GuardTable.NAME, "gid", "branch");
         this.turns = new BranchTurns(dialect);
     }
 
@@ -36,38 +37,37 @@ final class ReservationTable {
     }
 
     /** The open reservations, oldest first. */
-    List<Reservation> open(Handle handle, int limit) {
+    List<Reservation> open(Statements sql, int limit) throws SQLException {
         // Only open reservations have a value in due_ms. It has an index, so the rows of ended branches are not read.
-        return list(handle, " AND due_ms > 0 ORDER BY updated_ms, gid, branch LIMIT :limit", limit);
+        return list(sql, " AND due_ms > 0 ORDER BY updated_ms, gid, branch LIMIT ?", limit);
     }
 
     /**
      * Returns the reservations whose outcome must be asked for now. Except on H2, reservations with a locked row are
      * left out, because they could not be ended now.
      */
-    List<Reservation> due(Handle handle, int limit) {
+    List<Reservation> due(Statements sql, int limit) throws SQLException {
         // Without a lower limit, H2 reads the rows of all ended branches, because NULL comes first in its index.
-        return list(handle, " AND due_ms > 0 AND due_ms <= " + now + " ORDER BY due_ms LIMIT :limit" + free, limit);
+        return list(sql, " AND due_ms > 0 AND due_ms <= " + now + " ORDER BY due_ms LIMIT ?" + free, limit);
     }
 
     /** The branches in doubt, each as a text with gid and branch. */
-    List<String> inDoubt(Handle handle, int limit) {
-        return handle.createQuery(
-                        "SELECT gid, branch FROM " + GuardTable.NAME + " WHERE updated_ms = " + GuardTable.NEVER
-                                + " AND participant = :participant AND state > " + GuardRow.DOUBT + " LIMIT :limit")
-                .bind("participant", participant)
-                .bind("limit", limit)
-                .map((rows, context) -> "gid=" + rows.getString("gid") + " branch=" + rows.getString("branch"))
-                .list();
+    List<String> inDoubt(Statements sql, int limit) throws SQLException {
+        return sql.list(
+                row -> "gid=" + row.getString("gid") + " branch=" + row.getString("branch"),
+                "SELECT gid, branch FROM " + table + " WHERE updated_ms = " + GuardTable.NEVER
+                        + " AND participant = ? AND state > " + GuardRow.DOUBT + " LIMIT ?",
+                participant,
+                limit);
     }
 
-    private List<Reservation> list(Handle handle, String which, int limit) {
-        return handle.createQuery("SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms,"
-                        + " inquiries FROM " + GuardTable.NAME + OPEN + which)
-                .bind("participant", participant)
-                .bind("limit", limit)
-                .map((rows, context) -> reservation(rows))
-                .list();
+    private List<Reservation> list(Statements sql, String which, int limit) throws SQLException {
+        return sql.list(
+                ReservationTable::reservation,
+                "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries FROM "
+                        + table + " WHERE " + OPEN + which,
+                participant,
+                limit);
     }
 
     /**
@@ -77,39 +77,27 @@ final class ReservationTable {
      * @return false if another process has just postponed it and will ask, if its row is locked, or if the reservation
      *     has ended
      */
-    boolean postpone(Handle handle, Reservation reservation, Duration delay) {
-        return lock(handle, reservation)
-                && handle.createUpdate("UPDATE " + GuardTable.NAME + " SET due_ms = " + now
-                                        + " + :delay, inquiries = inquiries + 1" + OPEN
-                                        + " AND gid = :gid AND branch = :branch AND inquiries = :inquiries")
-                                .bind("participant", participant)
-                                .bind("gid", reservation.gid())
-                                .bind("branch", reservation.branch())
-                                .bind("inquiries", reservation.inquiries())
-                                .bind("delay", delay.toMillis())
-                                .execute()
-                        == 1;
+    boolean postpone(Statements sql, Reservation reservation, Duration delay) throws SQLException {
+        String update = "UPDATE " + table + " SET due_ms = " + now + " + ?, inquiries = inquiries + 1" + GuardTable.ONE
+                + " AND " + OPEN + " AND inquiries = ?";
+        List<String> key = List.of(reservation.gid(), reservation.branch());
+        return lock(sql, key) && sql.update(update, delay.toMillis(), key, participant, reservation.inquiries()) == 1;
     }
 
     /**
      * Locks the row of a reservation, except on H2. Returns false if it is already locked: the update would wait for
      * it, and delay all other reservations.
      */
-    private boolean lock(Handle handle, Reservation reservation) {
+    private boolean lock(Statements sql, List<String> key) throws SQLException {
         return free.isEmpty()
-                || handle.createQuery(
-                                "SELECT 1 FROM " + GuardTable.NAME + " WHERE gid = :gid AND branch = :branch" + free)
-                        .bind("gid", reservation.gid())
-                        .bind("branch", reservation.branch())
-                        .mapTo(Integer.class)
-                        .findOne()
+                || sql.first(row -> true, "SELECT 1 FROM " + table + GuardTable.ONE + free, key)
                         .isPresent();
     }
 
     /** Deletes the rows of branches that ended at least that long ago. */
-    int purge(Handle handle, Duration retention) throws SQLException {
+    int purge(Statements sql, Duration retention) throws SQLException {
         String old = "participant = ? AND state <> " + GuardRow.State.TRIED.code + " AND updated_ms < " + now + " - ?";
-        return oldRows.deleteAll(handle.getConnection(), old, participant, retention.toMillis());
+        return new OldRows(table, GuardTable.KEY, old, List.of(participant, retention.toMillis())).deleteAll(sql);
     }
 
     private static Reservation reservation(ResultSet rows) throws SQLException {

@@ -1,13 +1,14 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.Backoff;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.coordinator.Answers;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +40,9 @@ final class Sweeper {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_INQUIRY_PAUSE = Duration.ofSeconds(10);
     private static final int PAUSES_PER_TTL = 4;
+    private static final Repeats AFTER_CONTENTION = Repeats.afterContention(Duration.ofSeconds(1));
 
-    private final Jdbi jdbi;
+    private final Lane database;
     private final ReservationTable table;
     private final Map<String, InquiryEndpoint> homes;
     private final Scheduler scheduler;
@@ -65,7 +66,7 @@ final class Sweeper {
      * @param end carries out a confirm or a cancel
      */
     Sweeper(
-            Jdbi jdbi,
+            Lane database,
             ReservationTable table,
             Map<String, InquiryEndpoint> homes,
             Scheduler scheduler,
@@ -73,7 +74,7 @@ final class Sweeper {
             Consumer<BranchCall> end,
             Duration ttl,
             Duration retention) {
-        this.jdbi = jdbi;
+        this.database = database;
         this.table = table;
         this.homes = Map.copyOf(homes);
         this.scheduler = scheduler;
@@ -115,11 +116,10 @@ final class Sweeper {
     private void sweep() {
         try {
             if (!homes.isEmpty()) {
-                List<Reservation> due = jdbi.withHandle(handle -> table.due(handle, BATCH));
+                List<Reservation> due = database.call(AFTER_CONTENTION, sql -> table.due(sql, BATCH));
                 due.forEach(this::inquireAlone);
             }
         } catch (RuntimeException e) {
-            // Connection pools throw other exceptions than JdbiException, and the sweeps must continue after each.
             logger.warn(
                     "Reservations could not be checked, next attempt in {} ms: {}", pause.toMillis(), e.getMessage());
         } finally {
@@ -128,7 +128,7 @@ final class Sweeper {
         if (tidying.tryLock()) {
             try {
                 tidy();
-            } catch (RuntimeException | SQLException e) {
+            } catch (RuntimeException e) {
                 logger.warn(
                         "Rows of ended branches could not be deleted, next attempt in {}: {}",
                         PURGE_PAUSE,
@@ -157,18 +157,18 @@ final class Sweeper {
      * Reports branches in doubt and deletes old rows. This reads the rows of all ended branches, so it does not happen
      * with every sweep.
      */
-    private void tidy() throws SQLException {
+    private void tidy() {
         long now = scheduler.nanoTime();
         if (now - lastPurge >= PURGE_PAUSE.toNanos()) {
             lastPurge = now;
-            jdbi.withHandle(handle -> table.inDoubt(handle, BATCH)).stream()
+            database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH)).stream()
                     .filter(inDoubt::add)
                     .forEach(branch -> logger.error(
                             "{}: a stored procedure committed in the middle of a step of this branch, so the step may"
                                     + " be done in part. The branch refuses all calls until an operator has checked it,"
                                     + " see \"Statements that commit\" in docs/transactions.md",
                             branch));
-            int purged = jdbi.withHandle(handle -> table.purge(handle, retention));
+            int purged = database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention));
             if (purged > 0) {
                 logger.info("{} rows of branches that ended {} ago were purged", purged, retention);
             }
@@ -177,7 +177,8 @@ final class Sweeper {
 
     /** Does not wait for a running call of the branch, because that would delay all other reservations. */
     private boolean postpone(Reservation reservation, Duration delay) {
-        Supplier<Boolean> update = () -> jdbi.inTransaction(handle -> table.postpone(handle, reservation, delay));
+        Supplier<Boolean> update = () ->
+                database.call(Repeats.NEVER, sql -> sql.inTransaction(() -> table.postpone(sql, reservation, delay)));
         return table.turns()
                 .run(reservation.gid(), reservation.branch(), Duration.ZERO, update)
                 .orElse(false);

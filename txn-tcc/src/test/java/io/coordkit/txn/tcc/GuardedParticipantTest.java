@@ -19,9 +19,7 @@ import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
@@ -368,20 +365,5 @@ class GuardedParticipantTest {
             });
             assertThat(participant.reservations(10)).isEmpty();
         }
-    }
-
-    @Test
-    void poolWithoutAutoCommit_isRefused() {
-        DataSource manual = (DataSource) Proxy.newProxyInstance(
-                DataSource.class.getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
-                    Connection connection = pool.getConnection();
-                    connection.setAutoCommit(false);
-                    return connection;
-                });
-        assertThatThrownBy(() -> GuardedParticipant.on(manual, new Stubborn(), bytes -> "")
-                        .asksNobody()
-                        .open())
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("auto-commit");
     }
 }

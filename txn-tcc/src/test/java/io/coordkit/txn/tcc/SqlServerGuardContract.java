@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -12,6 +14,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Handle;
@@ -79,10 +82,12 @@ abstract class SqlServerGuardContract extends ParticipantContract {
             }
             rows.add("locked", GuardRow.State.TRIED.code);
             handle.useTransaction(same -> rows.execute());
-            ReservationTable table = new ReservationTable(DatabaseKind.of(handle.getConnection()), "purging");
+            Statements sql = Statements.on(handle.getConnection());
+            Table guard = Tables.of(sql, Optional.empty()).find(sql, GuardTable.NAME);
+            ReservationTable table = new ReservationTable(sql.dialect(), guard, "purging");
             Runnable unlock = lock("Purged", "locked");
             try {
-                assertThat(table.purge(handle, Duration.ofDays(1))).isEqualTo(ended);
+                assertThat(table.purge(sql, Duration.ofDays(1))).isEqualTo(ended);
             } finally {
                 unlock.run();
             }

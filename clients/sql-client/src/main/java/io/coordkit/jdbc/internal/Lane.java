@@ -45,13 +45,28 @@ public final class Lane {
     private final String database;
     private final Use use;
     private final Limits limits;
-    private final AtomicReference<@Nullable Reserved> reserved = new AtomicReference<>();
+    private final AtomicReference<@Nullable Reserved> reserved;
 
     Lane(Connections connections, String database, Use use, Limits limits) {
+        this(connections, database, use, limits, new AtomicReference<>());
+    }
+
+    private Lane(
+            Connections connections,
+            String database,
+            Use use,
+            Limits limits,
+            AtomicReference<@Nullable Reserved> reserved) {
+        this.reserved = reserved;
         this.connections = connections;
         this.database = database;
         this.use = use;
         this.limits = limits;
+    }
+
+    /** Returns a lane with other limits, which shares the spare connection of this one. */
+    public Lane with(Limits others) {
+        return new Lane(connections, database, use, others, reserved);
     }
 
     /**

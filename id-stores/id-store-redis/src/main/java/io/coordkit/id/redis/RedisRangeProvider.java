@@ -6,6 +6,7 @@ import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.spi.RangeAllocatorProvider;
 import io.coordkit.redis.internal.RedisClients;
 import io.coordkit.redis.internal.RedisConnection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -42,7 +43,10 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
                 settings.integer("step").orElse(defaults.step()),
                 settings.number("reserve", 1, RedisRangeOptions.MAX_RESERVE).orElse(defaults.reserve()));
         String floorUri = settings.requireText("floor");
-        Settings floorSettings = settings.below("floor");
+        Settings floorSettings = settings.below("floor")
+                .withDefaults(settings.text("schema")
+                        .map(schema -> Map.of("schema", schema))
+                        .orElse(Map.of()));
         RangeAllocator floor = RangeAllocators.open(floorUri, floorSettings);
         try {
             floorSettings.refuseUnread();

@@ -5,16 +5,16 @@ import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.sql.Numbering.Row;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.JdbiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +26,15 @@ import org.slf4j.LoggerFactory;
 final class CounterTable implements RangeTable {
     private static final Logger log = LoggerFactory.getLogger(CounterTable.class);
 
+    private final Table table;
     private final String name;
     private final String tagColumn;
     private final Numbering numbering;
     private final String select;
-    private final BriefWrite insert;
+    private final String insert;
     // The version shows whether another client has updated the row since it was read. max_id is compared too, because a
     // user may have edited it by hand without changing the version.
-    private final BriefWrite update;
+    private final String update;
     private final boolean versioned;
     /**
      * The largest number that the column {@code max_id} can hold. The limit can be low, because other software may have
@@ -42,29 +43,36 @@ final class CounterTable implements RangeTable {
      */
     private volatile long largest = Long.MAX_VALUE;
 
-    private CounterTable(String name, String tagColumn, boolean versioned, Numbering numbering) {
-        this.name = name;
+    private CounterTable(Table table, String tagColumn, boolean versioned, Numbering numbering) {
+        this.table = table;
+        this.name = table.shown();
         this.tagColumn = tagColumn;
         this.numbering = numbering;
         this.versioned = versioned;
         // Other software may have left these columns NULL. A NULL version counts as 0, and a NULL max_id is refused.
         select = "SELECT " + tagColumn + ", COALESCE(max_id, -1), step, " + (versioned ? "COALESCE(version, 0)" : "0")
-                + " FROM " + name + " WHERE " + tagColumn + " = ?";
-        insert = BriefWrite.insert(
-                name,
-                tagColumn + ", max_id, step, " + (versioned ? "version" : "description"),
-                "?, ?, ?, " + (versioned ? "0" : "'Coordkit'"));
-        update = BriefWrite.update(
-                "UPDATE " + name + " SET max_id = ?" + (versioned ? ", version = COALESCE(version, 0) + 1" : ""),
-                " WHERE " + tagColumn + " = ? AND max_id = ?" + (versioned ? " AND COALESCE(version, 0) = ?" : ""));
+                + " FROM " + table + " WHERE " + tagColumn + " = ?";
+        insert = "INSERT INTO " + table + " (" + tagColumn + ", max_id, step, "
+                + (versioned ? "version) VALUES (?, ?, ?, 0)" : "description) VALUES (?, ?, ?, 'Coordkit')");
+        update = "UPDATE " + table + " SET max_id = ?" + (versioned ? ", version = COALESCE(version, 0) + 1" : "")
+                + " WHERE " + tagColumn + " = ? AND max_id = ?" + (versioned ? " AND COALESCE(version, 0) = ?" : "");
     }
 
-    static CounterTable classic(Numbering numbering) {
-        return new CounterTable("id_generator", "biz_type", true, numbering);
+    /** @param create whether to create the table if it does not exist */
+    static SqlClient.Start<CounterTable> classic(Numbering numbering, boolean create) {
+        return (session, tables) -> new CounterTable(
+                        find(session, tables, "id_generator", create), "biz_type", true, numbering)
+                .checked(session);
     }
 
-    static CounterTable leaf(Numbering numbering) {
-        return new CounterTable("leaf_alloc", "biz_tag", false, numbering);
+    static SqlClient.Start<CounterTable> leaf(Numbering numbering, boolean create) {
+        return (session, tables) -> new CounterTable(
+                        find(session, tables, "leaf_alloc", create), "biz_tag", false, numbering)
+                .checked(session);
+    }
+
+    private static Table find(Session session, Tables tables, String name, boolean create) throws SQLException {
+        return create ? tables.create(session, name, CounterTable.class) : tables.find(session, name);
     }
 
     @Override
@@ -75,51 +83,51 @@ final class CounterTable implements RangeTable {
     }
 
     @Override
-    public String name() {
-        return name;
+    public Table table() {
+        return table;
     }
 
-    @Override
-    public void prepare(Handle handle, boolean create) throws SQLException {
-        if (create) {
-            SqlSchema.create(handle.getConnection(), name, CounterTable.class);
-        }
-        read(handle, "");
-        handle.execute("UPDATE " + name + " SET max_id = max_id WHERE 1 = 0"); // fails without the right to update rows
-        largest = SqlSchema.largest(handle.getConnection(), name, "max_id");
+    private CounterTable checked(Session session) throws SQLException {
+        read(session, "");
+        session.execute("UPDATE " + table + " SET max_id = max_id WHERE 1 = 0"); // fails without the right to update
+        largest = Tables.largest(session, table, "max_id");
         if (largest < Long.MAX_VALUE) {
             log.warn(
                     "Table {} can allocate ids only up to {}, the largest number that its column max_id can hold. {}",
                     name,
                     largest,
-                    remedy(handle));
+                    remedy(session));
         }
+        return this;
     }
 
-    private String remedy(Handle handle) throws SQLException {
-        return "To allow more ids, run: "
-                + DatabaseKind.of(handle.getConnection()).alterColumn(name, "max_id", "BIGINT NOT NULL");
+    private String remedy(Session session) {
+        return "To allow more ids, run: " + session.dialect().kind().alterColumn(name, "max_id", "BIGINT NOT NULL");
     }
 
     /**
      * Checks that the row of a tag, if it exists, was written with the same settings as those of this client.
      *
+     * @return the range that would come next; it is not allocated
      * @throws IdUnavailableException if the settings differ, or if the ids are used up
      */
-    void requireMatchingSettings(Handle handle, String tag) {
-        find(handle, tag).ifPresent(row -> numbering.next(tag, row, 0));
+    Optional<IdRange> requireMatchingSettings(Session session, String tag) throws SQLException {
+        return find(session, tag).map(row -> numbering.next(tag, row, 0));
     }
 
     @Override
-    public Optional<IdRange> take(Handle handle, String tag, long wanted) throws SQLException {
-        Optional<Row> row = find(handle, tag);
+    public Optional<IdRange> take(Session session, String tag, long wanted) throws SQLException {
+        Optional<Row> row = find(session, tag);
         if (row.isEmpty()) {
-            insert(handle, tag);
-            row = find(handle, tag);
+            insert(session, tag);
+            row = find(session, tag);
         }
-        Row found = row.orElseThrow(() -> notStored(handle, tag));
-        IdRange range = next(handle, tag, found, wanted);
-        return set(handle, tag, found, numbering.maxIdAfter(found, range)) ? Optional.of(range) : Optional.empty();
+        if (row.isEmpty()) {
+            throw notStored(session, tag);
+        }
+        Row found = row.get();
+        IdRange range = next(session, tag, found, wanted);
+        return set(session, tag, found, numbering.maxIdAfter(found, range)) ? Optional.of(range) : Optional.empty();
     }
 
     /**
@@ -128,35 +136,35 @@ final class CounterTable implements RangeTable {
      *
      * @throws IdUnavailableException if the column is too small for that range too
      */
-    private IdRange next(Handle handle, String tag, Row row, long wanted) throws SQLException {
+    private IdRange next(Session session, String tag, Row row, long wanted) throws SQLException {
         IdRange range = numbering.next(tag, row, wanted);
         if (numbering.maxIdAfter(row, range) <= largest) {
             return range;
         }
-        largest = SqlSchema.largest(handle.getConnection(), name, "max_id"); // it may have been altered
+        largest = Tables.largest(session, table, "max_id"); // it may have been altered
         IdRange smallest = numbering.next(tag, row, 0);
         if (numbering.maxIdAfter(row, smallest) > largest) {
             throw IdUnavailableException.lasting(
                     tag,
                     "its ids are used up: max_id is " + row.maxId() + ", and the column max_id of table " + name
-                            + " cannot hold numbers above " + largest + ". " + remedy(handle));
+                            + " cannot hold numbers above " + largest + ". " + remedy(session));
         }
         return numbering.maxIdAfter(row, range) <= largest ? range : smallest;
     }
 
     @Override
-    public boolean giveBack(Handle handle, String tag, IdRange tail) throws SQLException {
+    public boolean giveBack(Session session, String tag, IdRange tail) throws SQLException {
         if (!numbering.takesBack()) {
             return false;
         }
-        Optional<Row> row = find(handle, tag);
+        Optional<Row> row = find(session, tag);
         return row.isPresent()
                 && row.get().maxId() == numbering.maxIdBefore(tail.to())
-                && set(handle, tag, row.get(), numbering.maxIdBefore(tail.from()));
+                && set(session, tag, row.get(), numbering.maxIdBefore(tail.from()));
     }
 
-    private Optional<Row> find(Handle handle, String tag) {
-        List<Row> rows = read(handle, tag).stream()
+    private Optional<Row> find(Session session, String tag) throws SQLException {
+        List<Row> rows = read(session, tag).stream()
                 .filter(found -> found.tag.equals(tag))
                 .map(Found::row)
                 .toList();
@@ -166,29 +174,29 @@ final class CounterTable implements RangeTable {
         return rows.stream().findFirst();
     }
 
-    private List<Found> read(Handle handle, String tag) {
-        return handle.select(select, tag)
-                .map((row, context) ->
-                        new Found(row.getString(1), new Row(row.getLong(2), row.getLong(3), row.getLong(4))))
-                .list();
+    private List<Found> read(Session session, String tag) throws SQLException {
+        return session.list(
+                row -> new Found(row.getString(1), new Row(row.getLong(2), row.getLong(3), row.getLong(4))),
+                select,
+                tag);
     }
 
     /** Inserts the first row of a tag. Does nothing if another client has already inserted it. */
-    private void insert(Handle handle, String tag) throws SQLException {
+    private void insert(Session session, String tag) throws SQLException {
         Row fresh = numbering.fresh();
         try {
-            insert.execute(handle, tag, fresh.maxId(), fresh.step());
-        } catch (JdbiException e) {
+            session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, fresh.maxId(), fresh.step()));
+        } catch (SQLException e) {
             if (!SqlErrors.isDuplicateKey(e)) {
                 throw e;
             }
         }
     }
 
-    private boolean set(Handle handle, String tag, Row found, long maxId) throws SQLException {
-        int updated = versioned
-                ? update.execute(handle, maxId, tag, found.maxId(), found.version())
-                : update.execute(handle, maxId, tag, found.maxId());
+    private boolean set(Session session, String tag, Row found, long maxId) throws SQLException {
+        List<Long> version = versioned ? List.of(found.version()) : List.of();
+        int updated =
+                session.waitingAtMost(LOCK_WAIT, () -> session.update(update, maxId, tag, found.maxId(), version));
         if (updated > 1) {
             throw ambiguous(tag, updated);
         }
@@ -204,8 +212,8 @@ final class CounterTable implements RangeTable {
      * <li>The column is too short, and MySQL without strict SQL mode has cut the tag.
      * </ul>
      */
-    private IdUnavailableException notStored(Handle handle, String tag) {
-        String reason = read(handle, tag).stream()
+    private IdUnavailableException notStored(Session session, String tag) throws SQLException {
+        String reason = read(session, tag).stream()
                 .findFirst()
                 .map(other -> "treats it as '" + other.tag + "', because the collation of column " + tagColumn
                         + " ignores case")

@@ -3,10 +3,12 @@ package io.coordkit.id.sql;
 import io.coordkit.CoordException;
 import io.coordkit.id.IdRange;
 import io.coordkit.internal.Backoff;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlClient;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,19 +22,22 @@ final class GroupMember {
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(32), 2, 0);
 
     private final int number;
-    private final Jdbi jdbi;
-    private final CounterTable table;
-    private final boolean create;
+    private final IdDatabase database;
+    private final SqlClient client;
+    private final SqlClient.Start<CounterTable> start;
     private final LongSupplier ticker;
-    private volatile @Nullable SqlRangeAllocator allocator;
+    private final AtomicReference<@Nullable Opened> opened = new AtomicReference<>();
     private volatile int failures;
     private volatile long failedAt;
+    private volatile boolean closed;
 
-    GroupMember(int number, Jdbi jdbi, CounterTable table, boolean create, LongSupplier ticker) {
+    private record Opened(Lane lane, CounterTable table) {}
+
+    GroupMember(int number, IdDatabase database, SqlClient.Start<CounterTable> start, LongSupplier ticker) {
         this.number = number;
-        this.jdbi = jdbi;
-        this.table = table;
-        this.create = create;
+        this.database = database;
+        this.client = SqlRangeAllocator.client(database, SqlRangeTable.ID_GENERATOR);
+        this.start = start;
         this.ticker = ticker;
     }
 
@@ -49,7 +54,8 @@ final class GroupMember {
     /** Allocates the next range of ids from this database. A failure starts a pause, and a success ends it. */
     IdRange allocate(String tag, long wanted) {
         try {
-            IdRange range = opened().allocate(tag, wanted);
+            Opened mine = opened();
+            IdRange range = new SqlRangeAllocator(mine.lane(), mine.table()).allocate(tag, wanted);
             if (failures > 0) {
                 log.info("Database {} of the id ranges answers again and is used", number);
                 failures = 0;
@@ -75,11 +81,11 @@ final class GroupMember {
             return;
         }
         try {
-            var unused = opened();
-            jdbi.useHandle(handle -> table.requireMatchingSettings(handle, tag));
+            Opened mine = opened();
+            mine.lane().call(Repeats.NEVER, session -> mine.table().requireMatchingSettings(session, tag));
         } catch (SettingsMismatchException e) {
             throw e;
-        } catch (CoordException | JdbiException e) {
+        } catch (CoordException e) {
             failed(e);
         }
     }
@@ -100,15 +106,27 @@ final class GroupMember {
     }
 
     /**
-     * Returns the allocator for this database, and opens it if necessary. Two threads may open it at the same time,
+     * Opens the database if necessary. Two threads may open it at the same time,
      * which is harmless. With a lock, one thread would have to wait for the other's I/O.
      */
-    private SqlRangeAllocator opened() {
-        SqlRangeAllocator opened = allocator;
-        if (opened == null) {
-            opened = SqlRangeAllocator.open(jdbi, table, create);
-            allocator = opened;
+    private Opened opened() {
+        Opened known = opened.get();
+        if (known != null) {
+            return known;
         }
-        return opened;
+        CounterTable table = client.start(database.schema(), start);
+        Opened mine = new Opened(database.lane(client, table.table()), table);
+        if (!opened.compareAndSet(null, mine) || closed) {
+            mine.lane().release();
+        }
+        return mine;
+    }
+
+    void close() {
+        closed = true;
+        Opened known = opened.get();
+        if (known != null) {
+            known.lane().release();
+        }
     }
 }

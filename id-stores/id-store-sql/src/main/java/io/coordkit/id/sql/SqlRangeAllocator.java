@@ -8,22 +8,17 @@ import io.coordkit.id.IdTags;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Secrets;
-import io.coordkit.internal.sql.StartFailure;
-import io.coordkit.sql.CommitDurability;
-import io.coordkit.sql.SqlErrors;
-import java.sql.SQLException;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlClient;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Allocates ranges of ids from a table in a PostgreSQL, MySQL, MariaDB or H2 database. Any number of processes can
@@ -34,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * auto-increment columns. An existing table with these columns can be used without a change. The first range of a new
  * tag starts at 1, and its row is created then.
  *
- * <p>Settings in addition to {@code store = jdbc:...}: {@code user}, {@code password}, {@code step} (the number of ids
+ * <p>Settings in addition to {@code store = jdbc:...}: {@code user}, {@code password}, {@code schema},
+ * {@code step} (the number of ids
  * per range for new tags, default 1000) and {@code table} ({@code id-generator}, the default, {@code leaf-alloc} or
  * {@code auto-increment}).
  *
@@ -54,30 +50,28 @@ import org.jspecify.annotations.Nullable;
  * call tries again after a random pause, for at most 10 s. No database lock is held between the two statements. If
  * another program has locked the row, the call fails after about 3 s.
  *
- * <p>Each statement commits by itself. So the data source must return connections in auto-commit mode, outside any
- * transaction, and other connections are refused. The data source's timeouts limit the wait for a dead connection.
+ * <p>Each statement commits by itself, never in a transaction of the caller. A call waits 10 s for an answer, unless the
+ * data source sets another limit. Of a large pool, the allocator keeps a spare connection until it is closed; see
+ * {@code docs/production.md}.
  *
  * <p>Thread-safe. {@link #close} does not close the data source.
  */
 public final class SqlRangeAllocator implements RangeAllocator {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-    /** Slightly less than the limit in {@link BriefWrite}, because databases do not measure it exactly. */
+
+    /** Slightly less than {@link RangeTable#LOCK_WAIT}, because databases do not measure it exactly. */
     private static final Duration MAX_LOCK_WAIT = Duration.ofMillis(2_500);
 
-    private static final Backoff BACKOFF = Backoff.forContention(Duration.ofMillis(1), Duration.ofMillis(64));
-    private static final String NO_AUTO_COMMIT =
-            "the data source returns connections without auto-commit. After a rollback, the database could allocate a"
-                    + " range twice. Use a data source whose connections belong to no surrounding transaction";
+    private static final Repeats WHILE_LOCKED = Repeats.afterFailures(MAX_LOCK_WAIT, Failure.LOCK_TIMEOUT::equals);
+    private static final Repeats AFTER_CONFLICT = Repeats.afterFailures(MAX_WAIT, Failure.CONFLICT::equals);
 
-    private final Jdbi jdbi;
+    private final Lane database;
     private final RangeTable table;
-    private final LongSupplier ticker;
     private volatile boolean closed;
 
-    private SqlRangeAllocator(Jdbi jdbi, RangeTable table, LongSupplier ticker) {
-        this.jdbi = jdbi;
+    SqlRangeAllocator(Lane database, RangeTable table) {
+        this.database = database;
         this.table = table;
-        this.ticker = ticker;
     }
 
     /** Opens an allocator with default options. See {@link #using(DataSource, SqlRangeOptions)}. */
@@ -89,13 +83,21 @@ public final class SqlRangeAllocator implements RangeAllocator {
      * Opens an allocator and checks the database at once.
      *
      * @throws ConfigurationException if the database could lose committed data (H2 without {@code WRITE_DELAY=0}, or
-     *     PostgreSQL with {@code synchronous_commit} off),
-     *     returns connections without auto-commit, has no such table, or refuses the account. The message says what to
+     *     PostgreSQL with {@code synchronous_commit} off), has no such table, or refuses the account. The message says what to
      *     do
      * @throws BackendUnreachableException if the database does not answer
      */
     public static RangeAllocator using(DataSource dataSource, SqlRangeOptions options) {
-        return open(Jdbi.create(dataSource), table(options), options.createTable());
+        return open(IdDatabase.of(dataSource, Optional.empty()), options);
+    }
+
+    /**
+     * Opens an allocator like {@link #using(DataSource, SqlRangeOptions)}, with its tables in the given schema.
+     *
+     * @param schema an existing schema, which is a database on MySQL and MariaDB
+     */
+    public static RangeAllocator using(DataSource dataSource, String schema, SqlRangeOptions options) {
+        return open(IdDatabase.of(dataSource, Optional.of(schema)), options);
     }
 
     /**
@@ -106,31 +108,26 @@ public final class SqlRangeAllocator implements RangeAllocator {
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static RangeAllocator connect(String jdbcUrl, Properties properties, SqlRangeOptions options) {
-        Jdbi jdbi = Jdbi.create(jdbcUrl, SqlTimeouts.added(jdbcUrl, properties));
-        RangeTable table = table(options);
-        SqlRangeAllocator allocator = open(jdbi, table, options.createTable());
-        H2Memory.requireKept(jdbi, jdbcUrl, table.name());
-        return allocator;
+        return open(IdDatabase.at(jdbcUrl, properties, Optional.empty(), IdDatabase.ANSWER), options);
     }
 
-    private static RangeTable table(SqlRangeOptions options) {
-        return switch (options.table()) {
-            case ID_GENERATOR -> CounterTable.classic(new Numbering.Dense(options.step(), 1));
-            case LEAF_ALLOC -> CounterTable.leaf(new Numbering.Dense(options.step(), 0));
-            case AUTO_INCREMENT -> new TicketTables(options.step());
+    static RangeAllocator open(IdDatabase database, SqlRangeOptions options) {
+        boolean create = options.createTable();
+        SqlClient.Start<? extends RangeTable> start = switch (options.table()) {
+            case ID_GENERATOR -> CounterTable.classic(new Numbering.Dense(options.step(), 1), create);
+            case LEAF_ALLOC -> CounterTable.leaf(new Numbering.Dense(options.step(), 0), create);
+            case AUTO_INCREMENT -> TicketTables.start(options.step(), create);
         };
+        SqlClient client = client(database, options.table());
+        RangeTable table = client.start(database.schema(), start);
+        return new SqlRangeAllocator(database.lane(client, table.table()), table);
     }
 
-    static SqlRangeAllocator open(Jdbi jdbi, RangeTable table, boolean create) {
-        try {
-            jdbi.useHandle(handle -> {
-                CommitDurability.require(handle.getConnection());
-                table.prepare(handle, create);
-            });
-        } catch (JdbiException | SQLException e) {
-            throw StartFailure.of("The database of the id ranges (table " + table.name() + ")", e);
-        }
-        return new SqlRangeAllocator(jdbi, table, System::nanoTime);
+    static SqlClient client(IdDatabase database, SqlRangeTable kind) {
+        String table = kind == SqlRangeTable.AUTO_INCREMENT
+                ? TicketTables.TAGS
+                : kind.name().toLowerCase(Locale.ROOT);
+        return new SqlClient(database.source(), "The database of the id ranges (table " + table + ")");
     }
 
     @Override
@@ -144,33 +141,32 @@ public final class SqlRangeAllocator implements RangeAllocator {
         if (wanted < 0) {
             throw new IllegalArgumentException("wanted must not be negative, was " + wanted);
         }
-        long began = ticker.getAsLong();
-        JdbiException contention = null;
-        for (int attempt = 1; ; attempt++) {
-            if (closed) {
-                throw new IdUnavailableException(Kind.REFUSED, tag, "the allocator is closed", null);
-            }
-            try {
-                Optional<IdRange> range = jdbi.withHandle(handle -> {
-                    requireAutoCommit(handle, tag);
-                    return table.take(handle, tag, wanted);
-                });
-                if (range.isPresent()) {
-                    return range.get();
-                }
-            } catch (JdbiException e) {
-                if (!SqlErrors.isContention(e)) {
-                    throw failed(tag, "allocate a range", e);
-                }
-                if (SqlErrors.isLockTimeout(e) && ticker.getAsLong() - began >= MAX_LOCK_WAIT.toNanos()) {
-                    throw locked(tag, e);
-                }
-                contention = e;
-            } catch (SQLException e) {
-                throw failed(tag, "allocate a range", e);
-            }
-            pauseAfter(tag, attempt, began, contention);
+        if (closed) {
+            throw new IdUnavailableException(Kind.REFUSED, tag, "the allocator is closed", null);
         }
+        try {
+            return database.call(
+                    AFTER_CONFLICT,
+                    session -> WHILE_LOCKED.run(attempt -> table.take(session, tag, wanted)
+                            .orElseThrow(() -> new SQLTransactionRollbackException("the row has changed", "40001"))));
+        } catch (BackendUnreachableException e) {
+            throw notAllocated(tag, e);
+        }
+    }
+
+    private IdUnavailableException notAllocated(String tag, BackendUnreachableException e) {
+        String reason = switch (Failure.of(e)) {
+            case LOCK_TIMEOUT ->
+                "another transaction has locked its row in table "
+                        + table.table().shown() + " for several seconds. End that transaction";
+            case CONFLICT ->
+                Thread.currentThread().isInterrupted()
+                        ? "interrupted after another client allocated a range first"
+                        : "no range could be allocated within " + MAX_WAIT + ", because each time another client"
+                                + " allocated one first. Set a greater step, which causes fewer conflicts";
+            default -> "the database did not allocate a range: " + Failure.reason(e);
+        };
+        return new IdUnavailableException(tag, reason, e.getCause());
     }
 
     @Override
@@ -180,59 +176,21 @@ public final class SqlRangeAllocator implements RangeAllocator {
             return false;
         }
         try {
-            return jdbi.withHandle(handle -> {
-                requireAutoCommit(handle, tag);
-                return table.giveBack(handle, tag, tail);
-            });
-        } catch (JdbiException e) {
-            if (SqlErrors.isContention(e)) {
+            return database.call(Repeats.NEVER, session -> table.giveBack(session, tag, tail));
+        } catch (BackendUnreachableException e) {
+            if (Failure.of(e).isContention()) {
                 return false; // another client is allocating the next range
             }
-            throw failed(tag, "take back the unused end of a range", e);
-        } catch (SQLException e) {
-            throw failed(tag, "take back the unused end of a range", e);
+            throw new IdUnavailableException(
+                    tag,
+                    "the database did not take back the unused end of a range: " + Failure.reason(e),
+                    e.getCause());
         }
     }
 
     @Override
     public void close() {
         closed = true;
-    }
-
-    private static void requireAutoCommit(Handle handle, String tag) throws SQLException {
-        if (!handle.getConnection().getAutoCommit()) {
-            throw IdUnavailableException.lasting(tag, NO_AUTO_COMMIT);
-        }
-    }
-
-    private void pauseAfter(String tag, int attempt, long began, @Nullable JdbiException contention) {
-        if (ticker.getAsLong() - began >= MAX_WAIT.toNanos()) {
-            throw new IdUnavailableException(
-                    tag,
-                    "no range could be allocated in " + attempt + " attempts within " + MAX_WAIT
-                            + ", because each time another client allocated one first. Set a greater step, which causes"
-                            + " fewer conflicts",
-                    contention);
-        }
-        BACKOFF.pause(attempt);
-        if (Thread.currentThread().isInterrupted()) {
-            throw new IdUnavailableException(
-                    tag,
-                    "interrupted after " + attempt + " attempts. Each time another client allocated a range first",
-                    contention);
-        }
-    }
-
-    private IdUnavailableException locked(String tag, JdbiException e) {
-        return new IdUnavailableException(
-                tag,
-                "another transaction has locked its row in table " + table.name()
-                        + " for several seconds. End that transaction",
-                Secrets.hide(e));
-    }
-
-    private static IdUnavailableException failed(String tag, String what, Exception e) {
-        return new IdUnavailableException(
-                tag, "the database did not " + what + ": " + SqlReason.of(e), Secrets.hide(e));
+        database.release();
     }
 }

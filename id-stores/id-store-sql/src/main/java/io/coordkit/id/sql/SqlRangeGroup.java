@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Jdbi;
 
 /**
  * Allocates ranges of ids from several independent databases, so that ids are available even if some of them are down.
@@ -89,27 +89,28 @@ public final class SqlRangeGroup implements RangeAllocator {
      * @throws IllegalArgumentException if the number is out of range or already used
      */
     public SqlRangeGroup add(int number, DataSource dataSource) {
-        return add(number, Jdbi.create(dataSource));
+        return add(number, IdDatabase.of(dataSource, Optional.empty()));
+    }
+
+    /** As {@link #add(int, DataSource)}, with the table in the given schema, which must exist. */
+    public SqlRangeGroup add(int number, DataSource dataSource, String schema) {
+        return add(number, IdDatabase.of(dataSource, Optional.of(schema)));
     }
 
     /** As {@link #add(int, DataSource)}, but opens a new connection for each range. */
     public SqlRangeGroup add(int number, String jdbcUrl, Properties properties) {
-        return add(number, Jdbi.create(jdbcUrl, SqlTimeouts.added(jdbcUrl, properties)));
+        return add(number, IdDatabase.at(jdbcUrl, properties, Optional.empty(), IdDatabase.ANSWER));
     }
 
-    private synchronized SqlRangeGroup add(int number, Jdbi jdbi) {
+    synchronized SqlRangeGroup add(int number, IdDatabase database) {
         if (number < 1 || number > limit) {
             throw new IllegalArgumentException("number must be between 1 and " + limit + ", was " + number);
         }
         if (members.stream().anyMatch(member -> member.number() == number)) {
             throw new IllegalArgumentException("number " + number + " is already used by another database");
         }
-        members.add(new GroupMember(
-                number,
-                jdbi,
-                CounterTable.classic(new Shared(options.step(), number, limit)),
-                options.createTable(),
-                ticker));
+        Shared numbering = new Shared(options.step(), number, limit);
+        members.add(new GroupMember(number, database, CounterTable.classic(numbering, options.createTable()), ticker));
         return this;
     }
 
@@ -163,6 +164,7 @@ public final class SqlRangeGroup implements RangeAllocator {
     @Override
     public void close() {
         closed = true;
+        members.forEach(GroupMember::close);
     }
 
     /**

@@ -3,10 +3,12 @@ package io.coordkit.id.sql;
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.spi.RangeAllocatorProvider;
+import io.coordkit.jdbc.internal.UrlSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -20,6 +22,9 @@ import javax.sql.DataSource;
 public final class SqlRangeProvider implements RangeAllocatorProvider {
     private static final String REMOVED = "-";
 
+    /** A parameter of a URL may contain blanks too. */
+    private static final Pattern BETWEEN_URLS = Pattern.compile("(?<!\\s)\\s++(?=jdbc:|-(\\s|$))");
+
     /** Called by {@link java.util.ServiceLoader}. */
     public SqlRangeProvider() {}
 
@@ -30,14 +35,13 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
 
     @Override
     public RangeAllocator open(String uri, Settings settings) {
-        Properties login = new Properties();
-        settings.text("user").ifPresent(user -> login.setProperty("user", user));
-        settings.text("password").ifPresent(password -> login.setProperty("password", password));
+        Properties login = UrlSource.login(settings, "");
+        Optional<String> schema = settings.text("schema");
         Optional<Integer> limit = settings.integer("databases");
-        String[] urls = uri.split("\\s+", -1);
+        String[] urls = BETWEEN_URLS.split(uri, -1);
         SqlRangeOptions options = options(settings);
         if (limit.isEmpty() && urls.length == 1) {
-            return SqlRangeAllocator.connect(uri, login, options);
+            return SqlRangeAllocator.open(IdDatabase.at(uri, login, schema, IdDatabase.ANSWER), options);
         }
         SqlRangeGroup group = SqlRangeGroup.of(
                 limit.orElseThrow(() -> new IllegalArgumentException("several databases need the setting databases,"
@@ -45,7 +49,7 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
                 options);
         for (int i = 0; i < urls.length; i++) {
             if (!urls[i].equals(REMOVED)) {
-                group.add(i + 1, urls[i], login);
+                group.add(i + 1, IdDatabase.at(urls[i], login, schema, IdDatabase.ANSWER));
             }
         }
         return group;
@@ -61,7 +65,8 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
     @Override
     public Optional<RangeAllocator> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(SqlRangeAllocator.using(dataSource, options(settings)))
+                ? Optional.of(
+                        SqlRangeAllocator.open(IdDatabase.of(dataSource, settings.text("schema")), options(settings)))
                 : Optional.empty();
     }
 }

@@ -18,7 +18,7 @@ public enum SqlRangeTable {
      * One table per tag, {@code id_ticket_<n>}, with an auto-increment column that numbers the ranges. The table
      * {@code id_ticket_tag} lists these tables. All ranges of a tag have the same size. It is the {@code step} that was
      * configured when the first range was allocated. Unused ids cannot be returned. The database account needs the
-     * right to create tables.
+     * right to create tables, unless the table of each tag exists already.
      */
     AUTO_INCREMENT;
 

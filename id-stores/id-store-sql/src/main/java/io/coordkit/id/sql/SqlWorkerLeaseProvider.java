@@ -3,14 +3,14 @@ package io.coordkit.id.sql;
 import io.coordkit.config.Settings;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.spi.WorkerLeaseProvider;
+import io.coordkit.jdbc.internal.UrlSource;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import javax.sql.DataSource;
 
 /**
  * Opens stores of worker numbers for {@code jdbc:} URLs. The settings {@code worker-user} and {@code worker-password}
- * are the user and the password for the database.
+ * are the user and the password for the database, and {@code worker-schema} is the schema of the table.
  */
 public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
 
@@ -24,16 +24,13 @@ public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
 
     @Override
     public WorkerLeaseSource open(String uri, Settings settings) {
-        Properties properties = new Properties();
-        settings.text("worker-user").ifPresent(user -> properties.setProperty("user", user));
-        settings.text("worker-password").ifPresent(password -> properties.setProperty("password", password));
-        return SqlWorkerLeases.connect(uri, properties);
+        return SqlWorkerLeases.connect(uri, UrlSource.login(settings, "worker-"), settings.text("worker-schema"));
     }
 
     @Override
     public Optional<WorkerLeaseSource> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(SqlWorkerLeases.using(dataSource))
+                ? Optional.of(SqlWorkerLeases.using(dataSource, settings.text("worker-schema")))
                 : Optional.empty();
     }
 }

@@ -4,18 +4,17 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
-import io.coordkit.internal.sql.StartFailure;
-import io.coordkit.sql.CommitDurability;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.sql.JdbcUrl;
-import io.coordkit.sql.SqlSchema;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Properties;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
 
 /**
  * Leases worker numbers from the table {@code coordkit_worker_lease} in a PostgreSQL, MySQL, MariaDB or H2 database.
@@ -31,11 +30,13 @@ import org.jdbi.v3.core.JdbiException;
  * instead of the primary.
  *
  * <p><b>How.</b> A {@code SELECT} reads the rows and the database's clock. An {@code UPDATE} then changes a row only if
- * the row is still the same and the clock has not gone back. Each statement commits by itself, so connections must be
- * in auto-commit mode and outside any transaction. The data source's timeouts limit the wait for a dead connection. Set
- * them much shorter than the window, which is the time that a generator reserves in advance (10 s by default).
+ * the row is still the same and the clock has not gone back. Each statement commits by itself, never in a
+ * transaction of the caller. A new generator waits up to 10 s for an answer. A renewal waits up to 2 s, so that it can be
+ * repeated before the window ends. The window is the time that a generator reserves in advance (10 s by default). If the
+ * data source sets a limit of its own, that limit applies; keep it much shorter than the window.
  *
- * <p>The returned sources are thread-safe. They do not close the data source.
+ * <p>The returned sources are thread-safe. They do not close the data source. Of a large pool, they keep a spare
+ * connection until they are closed; see {@code docs/production.md}.
  */
 public final class SqlWorkerLeases {
     static final String TABLE = "coordkit_worker_lease";
@@ -47,44 +48,57 @@ public final class SqlWorkerLeases {
      * Opens a source of worker numbers and checks the database at once.
      *
      * @throws ConfigurationException if the database could lose committed data (H2 without {@code WRITE_DELAY=0}, or
-     *     PostgreSQL with {@code synchronous_commit} off),
-     *     returns connections without auto-commit, refuses the account, or has an unsuitable table. The message says
+     *     PostgreSQL with {@code synchronous_commit} off), refuses the account, or has an unsuitable table. The message says
      *     what to do
      * @throws BackendUnreachableException if the database does not answer
      */
     public static WorkerLeaseSource using(DataSource dataSource) {
-        Jdbi jdbi = Jdbi.create(dataSource);
-        return open(jdbi, jdbi, "The database of the worker leases");
+        return using(dataSource, Optional.empty());
+    }
+
+    /**
+     * Opens a source like {@link #using(DataSource)}, with its table in the given schema.
+     *
+     * @param schema an existing schema, which is a database on MySQL and MariaDB
+     */
+    public static WorkerLeaseSource using(DataSource dataSource, String schema) {
+        return using(dataSource, Optional.of(schema));
+    }
+
+    static WorkerLeaseSource using(DataSource dataSource, Optional<String> schema) {
+        return WorkerLeases.on(
+                table(IdDatabase.of(dataSource, schema), dataSource, "The database of the worker leases"));
     }
 
     /**
      * Opens a source that gets a new connection from {@link java.sql.DriverManager} for each call to the database. It
-     * throws the same exceptions as {@link #using}. A new generator waits up to 10 s for an answer of a server. A
-     * renewal waits up to 2 s, so that it can be repeated before the window ends. The URL or the properties can set
-     * other timeouts.
+     * throws the same exceptions as {@link #using(DataSource)}.
      *
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static WorkerLeaseSource connect(String jdbcUrl, Properties properties) {
-        Jdbi jdbi = Jdbi.create(jdbcUrl, SqlTimeouts.added(jdbcUrl, properties));
-        Jdbi renewals = Jdbi.create(jdbcUrl, SqlTimeouts.added(jdbcUrl, properties, RENEWAL_LIMIT));
-        WorkerLeaseSource source =
-                open(jdbi, renewals, "The database " + JdbcUrl.place(jdbcUrl) + " of the worker leases");
-        H2Memory.requireKept(jdbi, jdbcUrl, TABLE);
-        return source;
+        return connect(jdbcUrl, properties, Optional.empty());
     }
 
-    private static WorkerLeaseSource open(Jdbi jdbi, Jdbi renewals, String database) {
-        try {
-            DatabaseKind dialect = jdbi.withHandle(handle -> {
-                Connection connection = handle.getConnection();
-                CommitDurability.require(connection);
-                SqlSchema.ensure(connection, TABLE, SqlWorkerLeases.class);
-                return DatabaseKind.of(connection);
-            });
-            return WorkerLeases.on(new WorkerTable(jdbi, renewals, dialect));
-        } catch (JdbiException | SQLException e) {
-            throw StartFailure.of(database, e);
-        }
+    static WorkerLeaseSource connect(String jdbcUrl, Properties properties, Optional<String> schema) {
+        return WorkerLeases.on(table(
+                IdDatabase.at(jdbcUrl, properties, schema, IdDatabase.ANSWER),
+                new UrlSource(jdbcUrl, properties, RENEWAL_LIMIT, RENEWAL_LIMIT),
+                "The database " + JdbcUrl.place(jdbcUrl) + " of the worker leases"));
+    }
+
+    /** @param forRenewals the same database, perhaps with a shorter limit for opening a connection */
+    static WorkerTable table(IdDatabase database, DataSource forRenewals, String name) {
+        SqlClient client = new SqlClient(database.source(), name);
+        Table table = client.start(database.schema(), (session, tables) -> {
+            Tables.requireEmptyTexts(session);
+            return tables.ensure(session, TABLE, SqlWorkerLeases.class);
+        });
+        Lane lane = database.lane(client, table);
+        Limits brief = Limits.unlessSet(RENEWAL_LIMIT);
+        Lane renewals = forRenewals == database.source()
+                ? lane.with(brief)
+                : new SqlClient(forRenewals, name).lane(Lane.Use.STATEMENTS, brief);
+        return new WorkerTable(lane, renewals, table);
     }
 }

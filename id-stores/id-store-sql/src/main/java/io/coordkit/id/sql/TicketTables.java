@@ -1,19 +1,21 @@
 package io.coordkit.id.sql;
 
+import io.coordkit.ConfigurationException;
+import io.coordkit.CoordException.Kind;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.sql.SqlSchema;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.JdbiException;
 
 /**
  * Allocates ranges of ids by auto-increment columns. Each tag has its own table, and each row inserted there stands for
@@ -23,21 +25,35 @@ import org.jdbi.v3.core.JdbiException;
  */
 final class TicketTables implements RangeTable {
     private static final int DELETE_EVERY = 100;
-    private static final BriefWrite INSERT_TAG = BriefWrite.insert("id_ticket_tag", "tag, step", "?, ?");
+    static final String TAGS = "id_ticket_tag";
 
+    private final Tables tables;
+    private final Table tags;
     private final int newStep;
     private final Map<String, Tickets> known = new ConcurrentHashMap<>();
 
-    TicketTables(int newStep) {
+    private TicketTables(Tables tables, Table tags, int newStep) {
+        this.tables = tables;
+        this.tags = tags;
         this.newStep = newStep;
     }
 
-    /** The table of one tag. The table's number and the size of its ranges never change. */
-    private record Tickets(int id, long step) {
-        String table() {
-            return "id_ticket_" + id;
-        }
+    /** @param create whether to create the list of tags if it does not exist */
+    static SqlClient.Start<TicketTables> start(int newStep, boolean create) {
+        return (session, tables) -> {
+            Table tags = create
+                    ? tables.ensure(session, TAGS, TicketTables.class)
+                    : tables.check(session, TAGS, TicketTables.class);
+            TicketTables opened = new TicketTables(tables, tags, newStep);
+            opened.find(session, ""); // fails without the right to read
+            return opened;
+        };
     }
+
+    /** The row of one tag. The number of its table and the size of its ranges never change. */
+    private record Tag(int id, long step) {}
+
+    private record Tickets(Table table, long step) {}
 
     @Override
     public Set<RangeGuarantee> guarantees() {
@@ -45,80 +61,67 @@ final class TicketTables implements RangeTable {
     }
 
     @Override
-    public String name() {
-        return "id_ticket_tag";
+    public Table table() {
+        return tags;
     }
 
     @Override
-    public void prepare(Handle handle, boolean create) throws SQLException {
-        if (create) {
-            SqlSchema.ensure(handle.getConnection(), name(), TicketTables.class);
-        } else {
-            SqlSchema.check(handle.getConnection(), name(), TicketTables.class);
-        }
-        find(handle, "");
-    }
-
-    @Override
-    public Optional<IdRange> take(Handle handle, String tag, long wanted) throws SQLException {
+    public Optional<IdRange> take(Session session, String tag, long wanted) throws SQLException {
         Tickets tickets = known.get(tag);
         if (tickets == null) {
-            tickets = open(handle, tag);
+            tickets = open(session, tag);
             known.put(tag, tickets);
         }
-        long ticket = handle.createUpdate("INSERT INTO " + tickets.table() + " (ticket) VALUES (DEFAULT)")
-                .executeAndReturnGeneratedKeys()
-                .mapTo(Long.class)
-                .one();
+        long ticket = session.updateReturning("ticket", "INSERT INTO " + tickets.table + " (ticket) VALUES (DEFAULT)")
+                .orElseThrow(() -> new SQLException("the insert returned no number"));
         if (ticket > (Long.MAX_VALUE - 1) / tickets.step) {
             throw IdUnavailableException.lasting(
                     tag, "its ids are used up: " + ticket + " ranges of " + tickets.step + " ids have been allocated");
         }
         if (ticket % DELETE_EVERY == 0) {
-            deleteOlder(handle, tickets, ticket);
+            deleteOlder(session, tickets, ticket);
         }
         return Optional.of(new IdRange((ticket - 1) * tickets.step + 1, ticket * tickets.step + 1));
     }
 
     @Override
-    public boolean giveBack(Handle handle, String tag, IdRange tail) {
+    public boolean giveBack(Session session, String tag, IdRange tail) {
         return false;
     }
 
-    private Tickets open(Handle handle, String tag) throws SQLException {
-        Optional<Tickets> tickets = find(handle, tag);
-        if (tickets.isEmpty()) {
+    private Tickets open(Session session, String tag) throws SQLException {
+        Optional<Tag> row = find(session, tag);
+        if (row.isEmpty()) {
+            String insert = "INSERT INTO " + tags + " (tag, step) VALUES (?, ?)";
             try {
-                INSERT_TAG.execute(handle, tag, newStep);
-            } catch (JdbiException e) {
+                session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, newStep));
+            } catch (SQLException e) {
                 if (!SqlErrors.isDuplicateKey(e)) {
                     throw e;
                 }
             }
-            tickets = find(handle, tag);
+            row = find(session, tag);
         }
-        Tickets found = tickets.orElseThrow(() -> new IdUnavailableException(
+        Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
-        SqlSchema.define(
-                handle.getConnection(),
-                "CREATE TABLE IF NOT EXISTS " + found.table() + " (ticket BIGINT NOT NULL "
-                        + (DatabaseKind.of(handle.getConnection()) == DatabaseKind.MYSQL
-                                ? "AUTO_INCREMENT PRIMARY KEY) ENGINE = InnoDB"
-                                : "GENERATED BY DEFAULT AS IDENTITY PRIMARY KEY)"));
-        return found;
-    }
-
-    private static Optional<Tickets> find(Handle handle, String tag) {
-        return handle.select("SELECT id, step FROM id_ticket_tag WHERE tag = ?", tag)
-                .map((row, context) -> new Tickets(row.getInt(1), row.getLong(2)))
-                .findFirst();
-    }
-
-    private static void deleteOlder(Handle handle, Tickets tickets, long newest) {
         try {
-            handle.execute("DELETE FROM " + tickets.table() + " WHERE ticket < ?", newest);
-        } catch (JdbiException e) {
+            String definition = session.dialect().numberedRows("ticket");
+            return new Tickets(tables.create(session, "id_ticket_" + found.id, definition), found.step);
+        } catch (ConfigurationException e) {
+            throw new IdUnavailableException(Kind.NOT_CONFIGURED, tag, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Optional<Tag> find(Session session, String tag) throws SQLException {
+        return session.first(
+                row -> new Tag(row.getInt(1), row.getLong(2)), "SELECT id, step FROM " + tags + " WHERE tag = ?", tag);
+    }
+
+    private static void deleteOlder(Session session, Tickets tickets, long newest) throws SQLException {
+        try {
+            session.update("DELETE FROM " + tickets.table + " WHERE ticket < ?", newest);
+        } catch (SQLException e) {
             if (!SqlErrors.isContention(e)) {
                 throw e;
             }

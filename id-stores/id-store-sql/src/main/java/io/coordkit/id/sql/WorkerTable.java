@@ -1,49 +1,40 @@
 package io.coordkit.id.sql;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.Secrets;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
-import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the table {@code coordkit_worker_lease}. Each statement is a transaction of its own. Thread-safe.
  */
 final class WorkerTable implements WorkerRecords {
-    private static final String NO_AUTO_COMMIT =
-            "the data source returns connections without auto-commit. A rollback could release times that a generator"
-                    + " already uses. Use a data source whose connections belong to no surrounding transaction";
-    private static final String SELECT = "SELECT t.now_millis, w.worker, w.owner, w.reserved_until"
-            + " FROM (SELECT %s AS now_millis) t LEFT JOIN coordkit_worker_lease w ON w.tag = ?";
-    private static final String INSERT = "INSERT INTO coordkit_worker_lease (tag, worker, owner, reserved_until)"
-            + " SELECT ?, ?, ?, ? FROM (SELECT %s AS now_millis) t WHERE t.now_millis >= ?";
-    private static final String UPDATE = "UPDATE coordkit_worker_lease SET owner = ?, reserved_until = ?"
-            + " WHERE tag = ? AND worker = ? AND owner = ? AND reserved_until = ? AND %s >= ?";
     private static final WorkerGuarantees GUARANTEES = guaranteed();
+    private static final Repeats AFTER_CONFLICT =
+            Repeats.afterFailures(Duration.ofSeconds(1), Failure.CONFLICT::equals);
 
-    private final Jdbi jdbi;
-    private final Jdbi renewals;
-    private final String now;
+    private final Lane database;
+    private final Lane renewals;
+    private final Table table;
 
     /** @param renewals used for the leases of running generators. Its timeouts are much shorter than a window */
-    WorkerTable(Jdbi jdbi, Jdbi renewals, DatabaseKind dialect) {
-        this.jdbi = jdbi;
+    WorkerTable(Lane database, Lane renewals, Table table) {
+        this.database = database;
         this.renewals = renewals;
-        this.now = dialect.nowMillis();
+        this.table = table;
     }
 
     private static WorkerGuarantees guaranteed() {
@@ -64,28 +55,35 @@ final class WorkerTable implements WorkerRecords {
 
     @Override
     public Records readAll(String tag, Duration window) {
-        return call(jdbi, tag, handle -> select(handle.select(SELECT.formatted(now), tag)));
+        return database.call(AFTER_CONFLICT, sql -> select(sql, "", List.of(tag)));
     }
 
     @Override
     public Records read(String tag, int worker, Duration window) {
-        return call(
-                renewals,
-                tag,
-                handle -> select(handle.select(SELECT.formatted(now) + " AND w.worker = ?", tag, worker)));
+        return renewals.call(AFTER_CONFLICT, sql -> select(sql, tag, worker));
+    }
+
+    private Records select(Statements sql, String tag, int worker) throws SQLException {
+        return select(sql, " AND w.worker = ?", List.of(tag, worker));
     }
 
     /**
-     * Converts the result of a query. Each row includes the database's clock. If the table has no matching row, the
-     * query returns one row that has only the clock.
+     * Reads rows of a tag. Each row includes the database's clock. If the table has no matching row, the query returns
+     * one row that has only the clock.
      */
-    private static Records select(Query query) {
-        List<Row> rows = query.map(
-                        (row, context) -> new Row(row.getLong(1), row.getInt(2), row.getString(3), row.getLong(4)))
-                .list();
+    private Records select(Statements sql, String which, List<?> arguments) throws SQLException {
+        List<Row> rows = sql.list(
+                row -> new Row(row.getLong(1), row.getInt(2), row.getString(3), row.getLong(4)),
+                "SELECT t.now_millis, w.worker, w.owner, w.reserved_until FROM " + clock(sql) + " LEFT JOIN " + table
+                        + " w ON w.tag = ?" + which,
+                arguments);
         return new Records(
                 Instant.ofEpochMilli(rows.get(0).nowMillis),
                 rows.stream().filter(row -> row.owner != null).map(Row::entry).toList());
+    }
+
+    private static String clock(Statements sql) {
+        return "(SELECT " + sql.dialect().nowMillis() + " AS now_millis) t";
     }
 
     private record Row(long nowMillis, int worker, @Nullable String owner, long reservedUntil) {
@@ -107,27 +105,12 @@ final class WorkerTable implements WorkerRecords {
             Duration window) {
         boolean renewal = expected != null && expected.owner().equals(next.owner());
         try {
-            return call(renewal ? renewals : jdbi, tag, handle -> {
-                int rows = expected == null
-                        ? handle.execute(
-                                INSERT.formatted(now),
-                                tag,
-                                worker,
-                                next.owner(),
-                                next.reservedUntil().toEpochMilli(),
-                                readAt.toEpochMilli())
-                        : handle.execute(
-                                UPDATE.formatted(now),
-                                next.owner(),
-                                next.reservedUntil().toEpochMilli(),
-                                tag,
-                                worker,
-                                expected.owner(),
-                                expected.reservedUntil().toEpochMilli(),
-                                readAt.toEpochMilli());
-                // With useAffectedRows=true, MySQL does not count a row whose values did not change.
-                return rows == 1 || (next.equals(expected) && isStored(handle, tag, worker, next, readAt));
-            });
+            return (renewal ? renewals : database)
+                    .call(
+                            AFTER_CONFLICT,
+                            // With useAffectedRows=true, MySQL does not count a row whose values did not change.
+                            sql -> write(sql, tag, worker, expected, next, readAt) == 1
+                                    || (next.equals(expected) && isStored(sql, tag, worker, next, readAt)));
         } catch (BackendUnreachableException e) {
             // Another owner has inserted the row, or is updating it now.
             if (SqlErrors.isDuplicateKey(e) || SqlErrors.isContention(e)) {
@@ -137,27 +120,35 @@ final class WorkerTable implements WorkerRecords {
         }
     }
 
-    private boolean isStored(Handle handle, String tag, int worker, WorkerRecord record, Instant readAt) {
-        Records found = select(handle.select(SELECT.formatted(now) + " AND w.worker = ?", tag, worker));
+    private int write(
+            Statements sql, String tag, int worker, @Nullable WorkerRecord expected, WorkerRecord next, Instant readAt)
+            throws SQLException {
+        List<?> row = List.of(next.owner(), next.reservedUntil().toEpochMilli(), tag, worker);
+        if (expected == null) {
+            return sql.update(
+                    "INSERT INTO " + table + " (owner, reserved_until, tag, worker) SELECT ?, ?, ?, ? FROM "
+                            + clock(sql) + " WHERE t.now_millis >= ?",
+                    row,
+                    readAt.toEpochMilli());
+        }
+        return sql.update(
+                "UPDATE " + table + " SET owner = ?, reserved_until = ? WHERE tag = ? AND worker = ? AND owner = ?"
+                        + " AND reserved_until = ? AND " + sql.dialect().nowMillis() + " >= ?",
+                row,
+                expected.owner(),
+                expected.reservedUntil().toEpochMilli(),
+                readAt.toEpochMilli());
+    }
+
+    private boolean isStored(Statements sql, String tag, int worker, WorkerRecord record, Instant readAt)
+            throws SQLException {
+        Records found = select(sql, tag, worker);
         return !found.now().isBefore(readAt)
                 && found.entries().stream().anyMatch(entry -> entry.record().equals(record));
     }
 
-    private static <T> T call(Jdbi database, String tag, Operation<T> operation) {
-        try (Handle handle = database.open()) {
-            if (!handle.getConnection().getAutoCommit()) {
-                throw IdUnavailableException.lasting(tag, NO_AUTO_COMMIT);
-            }
-            return operation.run(handle);
-        } catch (JdbiException | SQLException e) {
-            throw new BackendUnreachableException("the database failed: " + SqlReason.of(e), Secrets.hide(e));
-        }
-    }
-
-    private interface Operation<T> {
-        T run(Handle handle);
-    }
-
     @Override
-    public void close() {}
+    public void close() {
+        database.release();
+    }
 }

@@ -9,11 +9,11 @@ import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.id.snowflake.SnowflakeOptions;
 import io.coordkit.id.spi.WorkerRecords.Entry;
 import io.coordkit.observe.CoordObserver;
-import io.coordkit.sql.DatabaseKind;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.MariaDbServer;
+import io.coordkit.testkit.server.UrlDataSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,12 +23,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.jdbi.v3.core.Jdbi;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,8 +59,8 @@ class SnowflakeProcessesTest {
     }
 
     private static WorkerTable table(String url) {
-        Jdbi jdbi = Jdbi.create(url);
-        return new WorkerTable(jdbi, jdbi, DatabaseKind.MYSQL);
+        DataSource source = new UrlDataSource(url);
+        return SqlWorkerLeases.table(IdDatabase.of(source, Optional.empty()), source, "The database");
     }
 
     @Test

@@ -137,18 +137,12 @@ class SqlRangeAllocatorTest {
 
     @ParameterizedTest
     @EnumSource(Database.class)
-    void connectionsInsideATransaction_areRefused(Database database) {
-        AtomicInteger opened = new AtomicInteger();
+    void connectionsWithoutAutoCommit_storeTheRange(Database database) {
         DataSource dataSource = database.open();
-        DataSource manual = ManualCommit.from(dataSource, () -> opened.getAndIncrement() > 0);
 
-        RangeAllocator allocator = SqlRangeAllocator.using(manual);
-        assertThatThrownBy(() -> allocator.allocate("order"))
-                .isInstanceOf(IdUnavailableException.class)
-                .hasMessageContaining("auto-commit");
-        assertThatThrownBy(() -> SqlRangeAllocator.using(manual))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("auto-commit");
+        IdRange first = SqlRangeAllocator.using(ManualCommit.from(dataSource)).allocate("order");
+
+        assertThat(SqlRangeAllocator.using(dataSource).allocate("order").from()).isEqualTo(first.to());
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.CoordException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdUnavailableException;
@@ -15,15 +14,15 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.id.snowflake.SnowflakeOptions;
 import io.coordkit.id.spi.WorkerRecord;
-import io.coordkit.sql.DatabaseKind;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TcpProxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
@@ -91,8 +90,8 @@ class SqlWorkerStoreTest {
         MysqlDataSource dataSource = new MysqlDataSource();
         dataSource.setUrl(SERVER.createDatabase("affected") + "&useAffectedRows=true");
         SqlWorkerLeases.using(dataSource).close();
-        Jdbi jdbi = Jdbi.create((DataSource) dataSource);
-        WorkerTable table = new WorkerTable(jdbi, jdbi, DatabaseKind.MYSQL);
+        WorkerTable table =
+                SqlWorkerLeases.table(IdDatabase.of(dataSource, Optional.empty()), dataSource, "The database");
         Instant now = table.readAll("order", Duration.ofSeconds(1)).now();
         WorkerRecord record = new WorkerRecord("owner", now.plusSeconds(1));
         WorkerRecord other = new WorkerRecord("other", now.plusSeconds(1));
@@ -108,22 +107,18 @@ class SqlWorkerStoreTest {
     }
 
     @Test
-    void connectionsWithoutAutoCommit_areAMistakeInTheSettings() {
+    void connectionsWithoutAutoCommit_storeTheLease() {
         MysqlDataSource dataSource = new MysqlDataSource();
         dataSource.setUrl(SERVER.createDatabase("manual"));
-        AtomicInteger opened = new AtomicInteger();
-        DataSource manual = ManualCommit.from(dataSource, () -> opened.getAndIncrement() > 0);
 
-        try (WorkerLeaseSource workers = SqlWorkerLeases.using(manual)) {
-            assertThatThrownBy(() -> workers.acquire("order", 1, Duration.ofSeconds(1)))
-                    .isInstanceOfSatisfying(
-                            IdUnavailableException.class,
-                            refusal -> assertThat(refusal.kind()).isEqualTo(CoordException.Kind.NOT_CONFIGURED))
-                    .hasMessageContainingAll("order", "auto-commit");
+        try (WorkerLeaseSource workers = SqlWorkerLeases.using(ManualCommit.from(dataSource));
+                WorkerLease lease = workers.acquire("order", 2, Duration.ofSeconds(1))) {
+            List<Integer> stored = Jdbi.create((DataSource) dataSource)
+                    .withHandle(db -> db.select("SELECT worker FROM coordkit_worker_lease")
+                            .mapTo(Integer.class)
+                            .list());
+            assertThat(stored).containsExactly(lease.worker());
         }
-        assertThatThrownBy(() -> SqlWorkerLeases.using(manual))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("auto-commit");
     }
 
     private static Coordkit open(String uri, String user, String password) {

@@ -1,12 +1,17 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.txn.spi.TxnFacts;
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,102 +21,48 @@ import org.slf4j.LoggerFactory;
  * columns. Processes of the first release can also use a table that has them, because their statements name the columns
  * that they need.
  *
- * <p>MySQL and MariaDB add the columns in one atomic step, without copying the table. H2 copies the table, drops it,
- * and renames the copy. After a crash in between, there would be no log, and the next start would create an empty one.
- * So on H2, an administrator has to add the columns.
+ * <p>The columns are added at the start if the database can do that in one atomic step. Otherwise an administrator has
+ * to add them.
  */
 public final class FactColumns {
     private static final Logger logger = LoggerFactory.getLogger(FactColumns.class);
 
     static final String NAMES = "kind, abort_code, abort_participant, traceparent";
 
-    private static final int ATTEMPTS = 3;
-    private static final String UNKNOWN_COLUMN = "42S22";
-    private static final String ASCII = " CHARACTER SET ascii COLLATE ascii_bin NULL";
-
-    private static final String ALTER_MYSQL = "ALTER TABLE " + LogTable.NAME + " ADD COLUMN kind VARCHAR(16)" + ASCII
-            + ", ADD COLUMN abort_code VARCHAR(24)" + ASCII + ", ADD COLUMN abort_participant VARCHAR(64)" + ASCII
-            + ", ADD COLUMN traceparent VARCHAR(55)" + ASCII;
-
-    private static final String WITHOUT_COPY = ", ALGORITHM = INSTANT";
-
-    public static final String ALTER_H2 = "ALTER TABLE " + LogTable.NAME + " ADD COLUMN (kind VARCHAR(16),"
-            + " abort_code VARCHAR(24), abort_participant VARCHAR(64), traceparent VARCHAR(55))";
-
-    private static final String WITHOUT = "The transaction log's table lacks the columns " + NAMES
-            + ". Transactions are logged without these facts. ";
+    private static final Repeats WHILE_IN_USE =
+            Repeats.afterContention(Duration.ZERO).atLeast(3);
 
     private FactColumns() {}
 
     /**
-     * Adds the columns on MySQL and MariaDB if the table does not have them. While transactions use the table, this
-     * waits, and other statements on the table may wait too: for 3 s at most.
+     * Adds the columns if the table does not have them. While transactions use the table, this waits, and other
+     * statements on the table may wait too: for 3 s at most.
      *
+     * @param owner a class in the package that contains the table's script
      * @return whether the table has the columns. If not, a warning says what to do
      */
-    public static boolean ensure(Connection connection, DatabaseKind dialect) throws SQLException {
-        if (exist(connection)) {
+    public static boolean ensure(Statements sql, Table table, Class<?> owner) throws SQLException {
+        List<String> change = Tables.missingColumns(sql, table, owner).stream().toList();
+        if (change.isEmpty()) {
             return true;
         }
-        if (dialect != DatabaseKind.MYSQL) {
-            logger.warn(
-                    "{}To add the columns, stop all processes that use the database, back it up, and run: {}",
-                    WITHOUT,
-                    ALTER_H2);
-            return false;
-        }
-        SQLException failure = add(connection);
-        if (exist(connection)) { // added here, or by another process at the same time
-            return true;
-        }
-        logger.warn(
-                "{}They could not be added: {}. Run this statement, then restart: {}",
-                WITHOUT,
-                failure == null ? "no reason was given" : failure.getMessage(),
-                ALTER_MYSQL);
-        return false;
-    }
-
-    private static boolean exist(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet rows =
-                        statement.executeQuery("SELECT " + NAMES + " FROM " + LogTable.NAME + " WHERE 1 = 0")) {
-            return rows.getMetaData().getColumnCount() > 0;
+        Dialect dialect = sql.dialect();
+        try {
+            return WHILE_IN_USE.run(attempt -> {
+                dialect.alterInPlace(sql, dialect.alterTable(table.qualified(), change));
+                return true;
+            });
         } catch (SQLException e) {
-            if (UNKNOWN_COLUMN.equals(e.getSQLState())) {
-                return false;
+            if (Tables.missingColumns(sql, table, owner).isEmpty()) {
+                return true; // another process has added them at the same time
             }
-            throw e;
-        }
-    }
-
-    /** Adds the columns under a short lock timeout, then restores the timeout of the session. */
-    private static @Nullable SQLException add(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            long before;
-            try (ResultSet rows = statement.executeQuery("SELECT @@SESSION.lock_wait_timeout")) {
-                rows.next();
-                before = rows.getLong(1);
-            }
-            statement.execute("SET SESSION lock_wait_timeout = 1");
-            try {
-                return add(statement);
-            } finally {
-                statement.execute("SET SESSION lock_wait_timeout = " + before);
-            }
-        }
-    }
-
-    private static @Nullable SQLException add(Statement statement) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                statement.execute(ALTER_MYSQL + WITHOUT_COPY);
-                return null;
-            } catch (SQLException e) {
-                if (attempt == ATTEMPTS || !SqlErrors.isContention(e)) {
-                    return e;
-                }
-            }
+            logger.warn(
+                    "The transaction log's table lacks the columns {}. Transactions are logged without these facts."
+                            + " They could not be added: {}. Run this statement, then restart: {}",
+                    NAMES,
+                    Failure.reason(e),
+                    dialect.alterTable(table.shown(), change));
+            return false;
         }
     }
 
@@ -128,8 +79,13 @@ public final class FactColumns {
         return stored == null ? "" : stored;
     }
 
-    /** Returns the stored form of a text, which is NULL if the text is empty. */
-    static @Nullable String stored(String text) {
-        return text.isEmpty() ? null : text;
+    /** Returns the values for the columns, in the order of {@link #NAMES}. An empty text is stored as NULL. */
+    static List<@Nullable String> values(TxnFacts facts) {
+        List<@Nullable String> values = new ArrayList<>();
+        for (String text :
+                List.of(facts.kind(), facts.storedAbortCode(), facts.abortParticipant(), facts.traceparent())) {
+            values.add(text.isEmpty() ? null : text);
+        }
+        return values;
     }
 }

@@ -1,7 +1,9 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.internal.OldRows;
-import io.coordkit.sql.DatabaseKind;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.core.internal.Claim;
 import io.coordkit.txn.core.internal.CoordinatorId;
 import io.coordkit.txn.spi.CoordinatorLease;
@@ -12,10 +14,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.statement.Query;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,88 +27,75 @@ public final class LeaseTable {
 
     private static final Logger logger = LoggerFactory.getLogger(LeaseTable.class);
 
+    private final Table leases;
+    private final Table log;
     private final String now;
     private final String passOver;
-    private final OldRows oldRows;
-    private final String update;
     private final String alive;
+
     /**
      * The condition for abandoned transactions: they are unfinished, and their coordinator has no lease. It excludes
      * the transactions of the coordinator that makes the claim. This coordinator is already completing them, even if
-     * its own lease has run out.
+     * its own lease has run out. Its argument is that coordinator.
      */
     private final String abandoned;
 
     private final String kind;
 
-    /** @param hasFacts whether the log's table has the {@link FactColumns} */
-    public LeaseTable(DatabaseKind dialect, boolean hasFacts) {
+    /**
+     * Prepares the statements.
+     *
+     * @param hasFacts whether the log's table has the {@link FactColumns}
+     */
+    public LeaseTable(Dialect dialect, Table leases, Table log, boolean hasFacts) {
+        this.leases = leases;
+        this.log = log;
         kind = hasFacts ? "t.kind" : "NULL";
         now = dialect.nowMillis();
         passOver = dialect.skipLocked();
-        oldRows = new OldRows(dialect, NAME, "name");
-        update = "UPDATE " + NAME + " SET start = :start, coordinator = :coordinator, until_ms = " + now
-                + " + :lease WHERE name = :name";
-        alive = "SELECT 1 FROM " + NAME + " c WHERE c.coordinator = ";
-        abandoned = "t.state < 3 AND t.attention = 0 AND t.coordinator <> :coordinator AND NOT EXISTS (" + alive
-                + "t.coordinator AND c.until_ms > " + now + ")";
+        alive = "SELECT 1 FROM " + leases + " c WHERE c.until_ms > " + now + " AND c.coordinator = ";
+        abandoned =
+                "t.state < 3 AND t.attention = 0 AND t.coordinator <> ? AND NOT EXISTS (" + alive + "t.coordinator)";
     }
 
     /** Opens a new lease for a coordinator. Call this in a database transaction. */
-    public CoordinatorLease join(Handle handle, String name, Duration lease) {
-        Optional<Long> last = handle.createQuery("SELECT start FROM " + NAME + " WHERE name = :name FOR UPDATE")
-                .bind("name", name)
-                .mapTo(Long.class)
-                .findOne();
+    public CoordinatorLease join(Statements sql, String name, Duration lease) throws SQLException {
+        Optional<Long> last =
+                sql.first(row -> row.getLong(1), "SELECT start FROM " + leases + " WHERE name = ? FOR UPDATE", name);
         // The number follows the clock, so that a name gets a new one even if its row was deleted meanwhile.
-        long start = Math.max(last.orElse(0L) + 1, now(handle).toEpochMilli());
+        long start = Math.max(last.orElse(0L) + 1, now(sql).toEpochMilli());
         String coordinator = new CoordinatorId(name, start, "").toString();
         String write = last.isPresent()
-                ? update
-                : "INSERT INTO " + NAME + " (name, start, coordinator, until_ms) VALUES (:name, :start, :coordinator, "
-                        + now + " + :lease)";
-        handle.createUpdate(write)
-                .bind("name", name)
-                .bind("start", start)
-                .bind("coordinator", coordinator)
-                .bind("lease", lease.toMillis())
-                .execute();
-        return read(handle, coordinator).orElseThrow();
+                ? "UPDATE " + leases + " SET start = ?, coordinator = ?, until_ms = " + now + " + ? WHERE name = ?"
+                : "INSERT INTO " + leases + " (start, coordinator, until_ms, name) VALUES (?, ?, " + now + " + ?, ?)";
+        sql.update(write, start, coordinator, lease.toMillis(), name);
+        return read(sql, coordinator).orElseThrow();
     }
 
-    public Optional<CoordinatorLease> renew(Handle handle, String coordinator, Duration lease) {
-        int updated = handle.createUpdate("UPDATE " + NAME + " SET until_ms = " + now
-                        + " + :lease WHERE coordinator = :coordinator AND until_ms > 0")
-                .bind("coordinator", coordinator)
-                .bind("lease", lease.toMillis())
-                .execute();
-        return updated == 0 ? Optional.empty() : read(handle, coordinator);
+    public Optional<CoordinatorLease> renew(Statements sql, String coordinator, Duration lease) throws SQLException {
+        int updated = sql.update(
+                "UPDATE " + leases + " SET until_ms = " + now + " + ? WHERE coordinator = ? AND until_ms > 0",
+                lease.toMillis(),
+                coordinator);
+        return updated == 0 ? Optional.empty() : read(sql, coordinator);
     }
 
-    private Optional<CoordinatorLease> read(Handle handle, String coordinator) {
-        return handle.createQuery(
-                        "SELECT until_ms, " + now + " AS now_ms FROM " + NAME + " WHERE coordinator = :coordinator")
-                .bind("coordinator", coordinator)
-                .map((rows, context) -> new CoordinatorLease(
-                        coordinator,
-                        Instant.ofEpochMilli(rows.getLong("now_ms")),
-                        Instant.ofEpochMilli(rows.getLong("until_ms"))))
-                .findOne();
+    private Optional<CoordinatorLease> read(Statements sql, String coordinator) throws SQLException {
+        return sql.first(
+                row -> new CoordinatorLease(
+                        coordinator, Instant.ofEpochMilli(row.getLong(1)), Instant.ofEpochMilli(row.getLong(2))),
+                "SELECT " + now + ", until_ms FROM " + leases + " WHERE coordinator = ?",
+                coordinator);
     }
 
-    public static void leave(Handle handle, String coordinator) {
-        handle.createUpdate("UPDATE " + NAME + " SET until_ms = 0 WHERE coordinator = :coordinator")
-                .bind("coordinator", coordinator)
-                .execute();
+    public int leave(Statements sql, String coordinator) throws SQLException {
+        return sql.update("UPDATE " + leases + " SET until_ms = 0 WHERE coordinator = ?", coordinator);
     }
 
     /** Whether the coordinator that began the transaction can still decide it. */
-    public boolean canBeExpected(Handle handle, TxnProposal abort) {
-        return handle.createQuery(alive + ":coordinator AND c.until_ms > " + now + " AND :deadline > " + now)
-                .bind("coordinator", abort.coordinator())
-                .bind("deadline", abort.deadline().toEpochMilli())
-                .mapTo(Integer.class)
-                .findOne()
+    public boolean canBeExpected(Statements sql, TxnProposal abort) throws SQLException {
+        long deadline = abort.deadline().toEpochMilli();
+        return sql.first(row -> true, alive + "? AND ? > " + now, abort.coordinator(), deadline)
                 .isPresent();
     }
 
@@ -126,20 +113,17 @@ public final class LeaseTable {
      *
      * @param passedOver how many of the first to skip
      */
-    public List<Abandoned> abandoned(Handle handle, Claim claim, int passedOver, int limit) {
-        String ofKind = claim.kind() == null ? "" : " AND (" + kind + " = :kind OR " + kind + " IS NULL)";
-        Query query = handle.createQuery(
-                "SELECT t.gid, t.epoch, " + kind + " AS kind FROM " + LogTable.NAME + " t WHERE " + abandoned + ofKind
-                        + " ORDER BY t.state, t.decided_ms, t.gid" + " LIMIT :limit OFFSET :passedOver");
-        if (claim.kind() != null) {
-            query.bind("kind", claim.kind());
-        }
-        return query.bind("coordinator", claim.coordinator())
-                .bind("passedOver", passedOver)
-                .bind("limit", limit)
-                .map((rows, context) ->
-                        new Abandoned(rows.getString("gid"), rows.getLong("epoch"), rows.getString("kind") != null))
-                .list();
+    public List<Abandoned> abandoned(Statements sql, Claim claim, int passedOver, int limit) throws SQLException {
+        List<String> wanted = Stream.ofNullable(claim.kind()).toList();
+        String ofKind = wanted.isEmpty() ? "" : " AND (" + kind + " = ? OR " + kind + " IS NULL)";
+        return sql.list(
+                row -> new Abandoned(row.getString(1), row.getLong(2), row.getString(3) != null),
+                "SELECT t.gid, t.epoch, " + kind + " FROM " + log + " t WHERE " + abandoned + ofKind
+                        + " ORDER BY t.state, t.decided_ms, t.gid LIMIT ? OFFSET ?",
+                claim.coordinator(),
+                wanted,
+                limit,
+                passedOver);
     }
 
     /**
@@ -150,37 +134,31 @@ public final class LeaseTable {
      *
      * @return empty if the transaction cannot be claimed any more, or is unreadable
      */
-    public Optional<TxnRecord> claim(Handle handle, String coordinator, Abandoned found) {
-        return take(
-                handle,
-                coordinator,
-                found.gid(),
-                "t.epoch = :epoch AND " + abandoned,
-                passOver,
-                Map.of("coordinator", coordinator, "epoch", found.epoch()));
+    public Optional<TxnRecord> claim(Statements sql, String coordinator, Abandoned found) throws SQLException {
+        String which = "t.epoch = ? AND " + abandoned + " FOR UPDATE" + passOver;
+        return take(sql, coordinator, found.gid(), which, List.of(found.epoch(), coordinator));
     }
 
     /** Claims a transaction that needs attention. Call this in a database transaction. */
-    public static Optional<TxnRecord> retry(Handle handle, String coordinator, String gid) {
-        return take(handle, coordinator, gid, "t.state < 3 AND t.attention = 1", "", Map.of());
+    public Optional<TxnRecord> retry(Statements sql, String coordinator, String gid) throws SQLException {
+        return take(sql, coordinator, gid, "t.state < 3 AND t.attention = 1 FOR UPDATE", List.of());
     }
 
-    private static Optional<TxnRecord> take(
-            Handle handle, String coordinator, String gid, String which, String locked, Map<String, ?> named) {
+    private Optional<TxnRecord> take(Statements sql, String coordinator, String gid, String which, List<?> arguments)
+            throws SQLException {
         try {
-            Optional<TxnRecord> found = handle.createQuery("SELECT t.gid, t.format, t.state, t.epoch, t.coordinator,"
-                            + " t.reason, t.deadline_ms, t.branches FROM " + LogTable.NAME
-                            + " t WHERE t.gid = :gid AND " + which + " FOR UPDATE" + locked)
-                    .bindMap(named)
-                    .bind("gid", gid)
-                    .map((rows, context) -> LogRow.record(rows))
-                    .findOne();
-            found.ifPresent(was -> handle.createUpdate("UPDATE " + LogTable.NAME
-                            + " SET coordinator = :coordinator, epoch = epoch + 1, attention = 0, note = ''"
-                            + " WHERE gid = :gid")
-                    .bind("coordinator", coordinator)
-                    .bind("gid", gid)
-                    .execute());
+            Optional<TxnRecord> found = sql.first(
+                    LogRow::record,
+                    "SELECT " + LogRow.RECORD + " FROM " + log + " t WHERE t.gid = ? AND " + which,
+                    gid,
+                    arguments);
+            if (found.isPresent()) {
+                sql.update(
+                        "UPDATE " + log + " SET coordinator = ?, epoch = epoch + 1, attention = 0, note = ''"
+                                + " WHERE gid = ?",
+                        coordinator,
+                        gid);
+            }
             return found.map(was -> new TxnRecord(
                     was.gid(),
                     was.state(),
@@ -195,12 +173,12 @@ public final class LeaseTable {
         }
     }
 
-    public void purge(Handle handle, Duration retention) throws SQLException {
-        oldRows.deleteAll(handle.getConnection(), "until_ms < " + now + " - ?", retention.toMillis());
+    public void purge(Statements sql, Duration retention) throws SQLException {
+        new OldRows(leases, List.of("name"), "until_ms < " + now + " - ?", List.of(retention.toMillis()))
+                .deleteAll(sql);
     }
 
-    public Instant now(Handle handle) {
-        return Instant.ofEpochMilli(
-                handle.createQuery("SELECT " + now).mapTo(Long.class).one());
+    public Instant now(Statements sql) throws SQLException {
+        return Instant.ofEpochMilli(sql.one(row -> row.getLong(1), "SELECT " + now));
     }
 }

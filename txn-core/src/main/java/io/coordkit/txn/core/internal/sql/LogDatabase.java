@@ -1,98 +1,104 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.internal.Backoff;
-import io.coordkit.sql.SqlErrors;
+import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.txn.TxnException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.HandleCallback;
-import org.jdbi.v3.core.HandleConsumer;
-import org.jdbi.v3.core.Jdbi;
-import org.jdbi.v3.core.JdbiException;
 
 /**
- * Runs the SQL statements of the transaction log. Each call has a connection of its own. A call is repeated if the
- * database has rolled it back because of another transaction. It is given up after 10 s, but not before the tenth
- * attempt. Thread-safe.
+ * Runs the calls of the transaction log, each on a connection of its own. A call is repeated if the database has rolled
+ * it back because of another transaction. It is given up after 10 s, but not before the tenth attempt. Thread-safe.
  */
-public record LogDatabase(Jdbi jdbi) {
-    private static final int MIN_ATTEMPTS = 10;
-    private static final Duration RETRY_TIME = Duration.ofSeconds(10);
-    private static final Backoff BACKOFF = Backoff.forContention(Duration.ofMillis(10), Duration.ofMillis(100));
+public final class LogDatabase {
+    private static final Repeats AFTER_CONFLICT = after(each -> each.isContention() || each == Failure.DUPLICATE_KEY);
+    private static final Repeats UNLESS_LOCKED = after(Failure.DUPLICATE_KEY::equals);
+
+    private final Lane statements;
+    private final Lane work;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** The coordinators that have joined through this object and have not left; guarded by the lock. */
+    private final Set<String> coordinators = new HashSet<>();
+
+    public LogDatabase(SqlClient client) {
+        this.statements = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
+        this.work = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
+    }
+
+    private static Repeats after(Predicate<Failure> failures) {
+        return Repeats.afterFailures(Duration.ofSeconds(10), failures).atLeast(10);
+    }
 
     /**
-     * Runs statements and returns their result. Each statement is a transaction of its own (auto-commit).
+     * Runs statements and returns their result. Each statement is a transaction of its own.
      *
      * @param what names the call in messages, for example "end of 3 transactions"
      * @throws TxnException if the result is unknown
      */
-    public <T> T ask(String what, HandleCallback<T, SQLException> statements) {
-        return ask(what, SqlErrors::isContention, statements);
+    public <T> T ask(String what, Lane.Work<T> call) {
+        return ask(statements, AFTER_CONFLICT, what, call);
     }
 
-    /**
-     * Runs statements like {@link #ask(String, HandleCallback)}.
-     *
-     * @param repeatable tells after which failures the call is repeated. After a duplicate key, it is always repeated
-     */
-    public <T> T ask(String what, Predicate<Exception> repeatable, HandleCallback<T, SQLException> statements) {
-        long began = System.nanoTime();
-        for (int attempt = 1; ; attempt++) {
-            // This does not call withHandle. Inside local work, withHandle would use the connection on which the
-            // decision is written.
-            try (Handle handle = jdbi.open()) {
-                commitEachStatement(handle.getConnection());
-                return statements.withHandle(handle);
-            } catch (JdbiException | SQLException e) {
-                // In both cases the database has changed nothing. Any other failure means "unknown".
-                boolean repeat = repeatable.test(e) || SqlErrors.isDuplicateKey(e);
-                boolean inTime = attempt < MIN_ATTEMPTS || System.nanoTime() - began < RETRY_TIME.toNanos();
-                if (!repeat || !inTime) {
-                    throw unanswered(what, e);
-                }
-                BACKOFF.pause(attempt);
-            } catch (TxnException e) {
-                throw e;
-            } catch (RuntimeException e) {
-                throw SqlErrors.isUnchecked(e) ? unanswered(what, e) : e;
+    /** As {@link #ask}, but a conflict with another transaction ends the call. */
+    public <T> T askUnlessLocked(String what, Lane.Work<T> call) {
+        return ask(statements, UNLESS_LOCKED, what, call);
+    }
+
+    /** As {@link #ask}, for a call that runs an application's local work. */
+    public <T> T askWithWork(String what, Lane.Work<T> call) {
+        return ask(work, AFTER_CONFLICT, what, call);
+    }
+
+    /** As {@link #ask}, but runs the statements in one transaction. */
+    public <T> T inTransaction(String what, Lane.Work<T> call) {
+        return ask(what, session -> session.inTransaction(() -> call.run(session)));
+    }
+
+    private static <T> T ask(Lane lane, Repeats repeats, String what, Lane.Work<T> call) {
+        try {
+            return lane.call(repeats, call);
+        } catch (BackendUnreachableException e) {
+            throw new TxnException(
+                    "The transaction log did not answer the request: " + what + ". Cause: " + Failure.reason(e),
+                    e.getCause());
+        }
+    }
+
+    /** Keeps spare connections while a coordinator uses the log. Applications close coordinators, but seldom logs. */
+    public void joined(String coordinator) {
+        change(() -> coordinators.add(coordinator));
+    }
+
+    public void left(String coordinator) {
+        change(() -> coordinators.remove(coordinator));
+    }
+
+    /** Returns the spare connections. The log can still be used. */
+    public void close() {
+        change(coordinators::clear);
+    }
+
+    private void change(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            if (coordinators.isEmpty()) {
+                statements.release();
+                work.release();
+            } else {
+                statements.reserve();
+                work.reserve();
             }
+        } finally {
+            lock.unlock();
         }
-    }
-
-    /** Runs statements without a result. Each statement is a transaction of its own (auto-commit). */
-    public void run(String what, HandleConsumer<SQLException> statements) {
-        ask(what, handle -> {
-            statements.useHandle(handle);
-            return what;
-        });
-    }
-
-    /** Runs these statements in one transaction. */
-    public <T> T inTransaction(String what, HandleCallback<T, SQLException> statements) {
-        return ask(what, handle -> handle.inTransaction(statements));
-    }
-
-    /** Switches the connection's auto-commit on. */
-    public static void commitEachStatement(Connection connection) throws SQLException {
-        if (!connection.getAutoCommit()) {
-            connection.setAutoCommit(true);
-        }
-    }
-
-    private static TxnException unanswered(String what, Exception e) {
-        return new TxnException("The transaction log did not answer the request: " + what + ". Cause: " + why(e), e);
-    }
-
-    /** The database's own message, without the text that Jdbi adds. */
-    public static String why(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SQLException) {
-                return String.valueOf(cause.getMessage());
-            }
-        }
-        return String.valueOf(failure.getMessage());
     }
 }

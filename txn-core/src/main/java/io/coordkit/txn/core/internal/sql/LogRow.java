@@ -17,6 +17,12 @@ import java.time.Instant;
 final class LogRow {
     static final int FORMAT = 2;
 
+    /** The columns that {@link #record} reads. */
+    static final String RECORD = "gid, format, state, epoch, coordinator, reason, deadline_ms, branches";
+
+    /** The columns that {@link #status} reads. */
+    static final String STATUS = "gid, state, reason, decided_ms, attention, note";
+
     private LogRow() {}
 
     static TxnStatus status(ResultSet rows) throws SQLException {

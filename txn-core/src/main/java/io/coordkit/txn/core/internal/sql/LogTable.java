@@ -1,8 +1,12 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.internal.OldRows;
-import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlErrors;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.Session;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -21,9 +25,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.JdbiException;
-import org.jdbi.v3.core.statement.Update;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Runs the SQL statements on the transaction log's table of decisions. Each write is a single statement, so it takes
@@ -32,51 +35,77 @@ import org.jdbi.v3.core.statement.Update;
 public final class LogTable {
     public static final String NAME = "coordkit_txn_log";
 
-    private static final String ALL = "gid, format, state, epoch, coordinator, reason, deadline_ms, branches";
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-    private static final String STATUS = "gid, state, reason, decided_ms, attention, note";
+    /** The server rolls local work back after this time without a statement, in case this machine has died. */
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
-    private final LogDialect dialect;
+    private final Dialect dialect;
+    private final Table table;
     private final boolean hasFacts;
+    private final Setting role;
     private final String now;
     private final String insert;
-    private final String insertImpatiently;
     private final String insertAfterWork;
-    private final OldRows oldRows;
 
-    /** @param hasFacts whether the table has the {@link FactColumns} */
-    public LogTable(DatabaseKind dialect, boolean hasFacts) {
+    /**
+     * Prepares the statements.
+     *
+     * @param hasFacts whether the table has the {@link FactColumns}
+     * @param role the role that may write to the table; local work may have chosen another one
+     */
+    public LogTable(Dialect dialect, Table table, boolean hasFacts, Setting role) {
+        this.role = role;
+        this.dialect = dialect;
+        this.table = table;
         this.hasFacts = hasFacts;
-        this.dialect = LogDialect.of(dialect);
         now = dialect.nowMillis();
-        insert = insertFrom(this.dialect.oneRow(false), now);
-        insertImpatiently = insertFrom(this.dialect.oneRow(true), now);
-        insertAfterWork = insertFrom(this.dialect.oneRow(false), this.dialect.nowAfterWork(now));
-        oldRows = new OldRows(dialect, NAME, "gid");
+        insert = insertAt(now);
+        insertAfterWork = insertAt(dialect.nowMillisAfterWork());
     }
 
-    private String insertFrom(String oneRow, String time) {
-        return "INSERT INTO " + NAME + " (gid, format, state, epoch, coordinator, reason, decided_ms, deadline_ms,"
+    private String insertAt(String time) {
+        return "INSERT INTO " + table + " (gid, format, state, epoch, coordinator, reason, decided_ms, deadline_ms,"
                 + " attention, note, branches" + (hasFacts ? ", " + FactColumns.NAMES : "")
-                + ") SELECT :gid, :format, :state, 1, :coordinator, :reason, " + time + ", :deadline, 0, '', :branches"
-                + (hasFacts ? ", :kind, :abortCode, :abortParticipant, :traceparent" : "")
-                + " FROM " + oneRow + " WHERE :state <> " + StateCodes.COMMITTING + " OR :deadline > " + time;
+                + ") SELECT ?, " + LogRow.FORMAT + ", ?, 1, ?, ?, " + time + ", ?, 0, '', ?"
+                + (hasFacts ? ", ?, ?, ?, ?" : "") + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
     }
 
-    public TxnRecord decide(Handle handle, TxnProposal proposal, TxnFacts facts) {
-        return decide(handle, proposal, facts, insert);
+    public TxnRecord decide(Session session, TxnProposal proposal, TxnFacts facts) throws SQLException {
+        String reason = proposal.decision().reason();
+        return withStorable(
+                reason, text -> write(session, text.equals(reason) ? proposal : proposal.aborting(text), facts));
     }
 
-    private TxnRecord decide(Handle handle, TxnProposal proposal, TxnFacts facts, String statement) {
+    private TxnRecord write(Session session, TxnProposal proposal, TxnFacts facts) throws SQLException {
         try {
             TxnRecord mine = LogRules.newRecord(proposal);
-            return insert(handle, mine, facts, statement) ? mine : decideTooLate(handle, proposal, facts);
-        } catch (JdbiException e) {
-            if (!SqlErrors.isDuplicateKey(e)) {
+            return insert(session, mine, facts, insert) ? mine : decideTooLate(session, proposal, facts);
+        } catch (SQLException e) {
+            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
                 throw e;
             }
             // A locking read: the existing row may be newer than the snapshot of a plain read.
-            return find(handle, proposal.gid(), " FOR UPDATE").orElseThrow(() -> e);
+            return session.first(LogRow::record, select(LogRow.RECORD) + " FOR UPDATE", proposal.gid())
+                    .orElseThrow(() -> e);
+        }
+    }
+
+    /** Writes a text. */
+    @FunctionalInterface
+    private interface TextWrite<T> {
+        T run(String text) throws SQLException;
+    }
+
+    /** A text never decides an outcome. If the database's encoding cannot store it, only its ASCII is written. */
+    private static <T> T withStorable(String text, TextWrite<T> write) throws SQLException {
+        try {
+            return write.run(text);
+        } catch (SQLException e) {
+            if (Failure.of(e) != Failure.UNSTORABLE_TEXT) {
+                throw e;
+            }
+            return write.run(text.replaceAll("[^\\x01-\\x7e]", "?"));
         }
     }
 
@@ -86,18 +115,17 @@ public final class LogTable {
      *
      * @return empty if the transaction may still be decided
      */
-    public Optional<TxnRecord> resolve(Handle handle, TxnProposal abort, LeaseTable leases) {
-        Optional<TxnRecord> existing = find(handle, abort.gid());
-        if (existing.isPresent() || leases.canBeExpected(handle, abort)) {
+    public Optional<TxnRecord> resolve(Session session, TxnProposal abort, LeaseTable leases) throws SQLException {
+        Optional<TxnRecord> existing = find(session, abort.gid());
+        if (existing.isPresent() || leases.canBeExpected(session, abort)) {
             return existing;
         }
-        AbortCode code = LogRules.inquired(abort, leases.now(handle));
-        TxnFacts facts = TxnFacts.NONE.abortedBy(code, "");
-        return Optional.of(dialect.impatiently(handle, () -> decide(handle, abort, facts, insertImpatiently)));
+        TxnFacts facts = TxnFacts.NONE.abortedBy(LogRules.inquired(abort, leases.now(session)), "");
+        return Optional.of(session.waitingAtMost(SHORT_WAIT, () -> decide(session, abort, facts)));
     }
 
-    private TxnRecord decideTooLate(Handle handle, TxnProposal commit, TxnFacts facts) {
-        return decide(handle, commit.aborting(LogRules.TOO_LATE), facts.abortedBy(AbortCode.TIMED_OUT, ""));
+    private TxnRecord decideTooLate(Session session, TxnProposal commit, TxnFacts facts) throws SQLException {
+        return write(session, commit.aborting(LogRules.TOO_LATE), facts.abortedBy(AbortCode.TIMED_OUT, ""));
     }
 
     /**
@@ -106,42 +134,44 @@ public final class LogTable {
      * @throws WorkFailedException if the work failed and was rolled back, and the cause was not a conflict with another
      *     transaction
      */
-    public TxnRecord decide(Handle handle, TxnProposal commit, TxnFacts facts, Work work) throws SQLException {
-        Optional<TxnRecord> existing = find(handle, commit.gid());
+    public TxnRecord decide(Session session, TxnProposal commit, TxnFacts facts, Work work) throws SQLException {
+        Optional<TxnRecord> existing = find(session, commit.gid());
         if (existing.isPresent()) {
             return existing.get();
         }
         TxnRecord mine = LogRules.newRecord(commit);
-        handle.begin();
         try {
-            dialect.limitSilence(handle);
-            carryOut(work, handle, commit.gid());
-            if (insert(handle, mine, facts, insertAfterWork)) {
-                handle.commit();
+            boolean isInTime = session.inTransaction(dialect.limitSilence(LONGEST_SILENCE), () -> {
+                carryOut(work, session, commit.gid());
+                boolean isInserted = session.sendingFirst(role, () -> insert(session, mine, facts, insertAfterWork));
+                if (!isInserted) {
+                    session.rollback();
+                }
+                return isInserted;
+            });
+            if (isInTime) {
                 return mine;
             }
-        } catch (JdbiException e) {
-            if (!SqlErrors.isDuplicateKey(e)) {
+        } catch (SQLException e) {
+            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
                 throw e;
             }
-        } finally {
-            if (handle.isInTransaction()) {
-                handle.rollback();
-            }
-            dialect.unlimitSilence(handle);
         }
-        return decideTooLate(handle, commit, facts);
+        return decideTooLate(session, commit, facts);
     }
 
-    private static void carryOut(Work work, Handle handle, String gid) throws SQLException {
-        BorrowedConnection lent = BorrowedConnection.of(handle.getConnection(), gid);
+    private static void carryOut(Work work, Session session, String gid) throws SQLException {
+        BorrowedConnection lent = BorrowedConnection.of(session.connection(), gid);
         try {
             work.run(lent.connection());
             lent.takeBack(); // comes first, because running statements may still roll back the transaction
             lent.requireWhole();
         } catch (RuntimeException | SQLException e) {
-            if (SqlErrors.isContention(e)) {
+            if (Failure.of(e).isContention()) {
                 throw new SQLTransactionRollbackException(e.getMessage(), "40001", e);
+            }
+            if (Failure.of(e) == Failure.READ_ONLY) {
+                throw Failure.cause(e).orElseThrow(); // the work can run again on another connection
             }
             throw new WorkFailedException(gid, e);
         } finally {
@@ -149,96 +179,98 @@ public final class LogTable {
         }
     }
 
-    /** @return false if the decision is a commit after its deadline; nothing is then written */
-    private boolean insert(Handle handle, TxnRecord entry, TxnFacts facts, String statement) {
-        Update row = handle.createUpdate(statement)
-                .bind("gid", entry.gid())
-                .bind("format", LogRow.FORMAT)
-                .bind("state", StateCodes.code(entry.state()))
-                .bind("coordinator", entry.coordinator())
-                .bind("reason", entry.reason())
-                .bind("deadline", entry.deadline().toEpochMilli())
-                .bind("branches", BranchCodec.encode(entry.branches()));
-        if (hasFacts) {
-            TxnFacts kept = LogRules.kept(entry, facts);
-            row.bind("kind", FactColumns.stored(kept.kind()))
-                    .bind("abortCode", FactColumns.stored(kept.storedAbortCode()))
-                    .bind("abortParticipant", FactColumns.stored(kept.abortParticipant()))
-                    .bind("traceparent", FactColumns.stored(kept.traceparent()));
-        }
-        return row.execute() == 1;
+    /** Returns false if the decision is a commit after its deadline; nothing is then written. */
+    private boolean insert(Statements sql, TxnRecord entry, TxnFacts facts, String statement) throws SQLException {
+        long deadline = entry.deadline().toEpochMilli();
+        int inserted = sql.update(
+                statement,
+                entry.gid(),
+                StateCodes.code(entry.state()),
+                entry.coordinator(),
+                entry.reason(),
+                deadline,
+                BranchCodec.encode(entry.branches()),
+                hasFacts ? FactColumns.values(LogRules.kept(entry, facts)) : List.of(),
+                entry.state().isCommit() ? deadline : Long.MAX_VALUE);
+        return inserted == 1;
     }
 
-    public static void finish(Handle handle, List<String> gids) {
+    public int finish(Statements sql, List<String> gids) throws SQLException {
         // Sorted, so that two coordinators lock the same rows in the same order.
-        handle.createUpdate("UPDATE " + NAME + " SET state = state + 2 WHERE gid IN (<gids>) AND state IN (1, 2)")
-                .bindList("gids", gids.stream().sorted().toList())
-                .execute();
+        return sql.update(
+                "UPDATE " + table + " SET state = state + 2 WHERE gid IN (" + Statements.marks(gids)
+                        + ") AND state IN (1, 2)",
+                gids.stream().sorted().toList());
     }
 
-    public static Optional<TxnRecord> find(Handle handle, String gid) {
-        return find(handle, gid, "");
+    private String select(String columns) {
+        return "SELECT " + columns + " FROM " + table + " WHERE gid = ?";
     }
 
-    private static Optional<TxnRecord> find(Handle handle, String gid, String lock) {
-        return handle.createQuery("SELECT " + ALL + " FROM " + NAME + " WHERE gid = :gid" + lock)
-                .bind("gid", gid)
-                .map((rows, context) -> LogRow.record(rows))
-                .findOne();
+    public Optional<TxnRecord> find(Statements sql, String gid) throws SQLException {
+        return replicated(sql, gid, sql.first(LogRow::record, select(LogRow.RECORD), gid), TxnRecord::state);
     }
 
-    public Optional<TxnFacts> facts(Handle handle, String gid) {
-        return handle.createQuery(
-                        "SELECT " + (hasFacts ? FactColumns.NAMES : "gid") + " FROM " + NAME + " WHERE gid = :gid")
-                .bind("gid", gid)
-                .map((rows, context) -> hasFacts ? FactColumns.read(rows) : TxnFacts.NONE)
-                .findOne();
+    public Optional<TxnStatus> status(Statements sql, String gid) throws SQLException {
+        return replicated(sql, gid, sql.first(LogRow::status, select(LogRow.STATUS), gid), TxnStatus::state);
     }
 
-    public static Optional<TxnStatus> status(Handle handle, String gid) {
-        return handle.createQuery("SELECT " + STATUS + " FROM " + NAME + " WHERE gid = :gid")
-                .bind("gid", gid)
-                .map((rows, context) -> LogRow.status(rows))
-                .findOne();
+    /**
+     * Returns a decision only when it would survive a failover. Its own commit may have been cancelled while it waited
+     * for a standby. Nobody has to wait for a finished transaction, because its decision was confirmed before.
+     */
+    private <T> Optional<T> replicated(Statements sql, String gid, Optional<T> found, Function<T, TxnState> state)
+            throws SQLException {
+        if (!dialect.onceReplicated().isEmpty()
+                && found.map(state).filter(each -> !each.isFinished()).isPresent()) {
+            sql.list(row -> true, select("1") + dialect.onceReplicated() + dialect.skipLocked(), gid);
+        }
+        return found;
     }
 
-    public static List<TxnStatus> unfinished(Handle handle, int limit) {
-        return handle.createQuery(
-                        "SELECT " + STATUS + " FROM " + NAME + " WHERE state < 3 ORDER BY decided_ms, gid LIMIT :limit")
-                .bind("limit", limit)
-                .map((rows, context) -> LogRow.status(rows))
-                .list();
+    public Optional<TxnFacts> facts(Statements sql, String gid) throws SQLException {
+        return hasFacts
+                ? sql.first(FactColumns::read, select(FactColumns.NAMES), gid)
+                : sql.first(row -> TxnFacts.NONE, select("gid"), gid);
     }
 
-    public List<TxnStatus> list(Handle handle, Set<TxnState> states, Duration minAge, int limit) {
-        return handle.createQuery("SELECT " + STATUS + " FROM " + NAME + " WHERE state IN (<states>) AND decided_ms <= "
-                        + now + " - :age ORDER BY decided_ms, gid LIMIT :limit")
-                .bindList(
-                        "states", states.stream().map(StateCodes::code).sorted().toList())
-                .bind("age", minAge.toMillis())
-                .bind("limit", limit)
-                .map((rows, context) -> LogRow.status(rows))
-                .list();
+    public List<TxnStatus> unfinished(Statements sql, int limit) throws SQLException {
+        return list(sql, "state < 3", List.of(), limit);
     }
 
-    public static void needAttention(Handle handle, String gid, String note) {
-        handle.createUpdate("UPDATE " + NAME + " SET attention = 1, note = :note WHERE gid = :gid AND state IN (1, 2)")
-                .bind("gid", gid)
-                .bind("note", note)
-                .execute();
+    public List<TxnStatus> list(Statements sql, Set<TxnState> states, Duration minAge, int limit) throws SQLException {
+        String codes = states.stream()
+                .map(state -> Integer.toString(StateCodes.code(state)))
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return list(
+                sql, "state IN (" + codes + ") AND decided_ms <= " + now + " - ?", List.of(minAge.toMillis()), limit);
     }
 
-    public static void finishByHand(Handle handle, String gid, String note) {
-        handle.createUpdate("UPDATE " + NAME
-                        + " SET state = state + 2, attention = 0, note = :note WHERE gid = :gid AND state IN (1, 2)")
-                .bind("gid", gid)
-                .bind("note", note)
-                .execute();
+    private List<TxnStatus> list(Statements sql, String which, List<?> arguments, int limit) throws SQLException {
+        return sql.list(
+                LogRow::status,
+                "SELECT " + LogRow.STATUS + " FROM " + table + " WHERE " + which + " ORDER BY decided_ms, gid LIMIT ?",
+                arguments,
+                limit);
     }
 
-    public int purge(Handle handle, Duration retention, int limit) throws SQLException {
+    public int needAttention(Statements sql, String gid, String note) throws SQLException {
+        return changeUnfinished(sql, "attention = 1", gid, note);
+    }
+
+    public int finishByHand(Statements sql, String gid, String note) throws SQLException {
+        return changeUnfinished(sql, "state = state + 2, attention = 0", gid, note);
+    }
+
+    private int changeUnfinished(Statements sql, String change, String gid, String note) throws SQLException {
+        String update = "UPDATE " + table + " SET " + change + ", note = ? WHERE gid = ? AND state IN (1, 2)";
+        return withStorable(note, text -> sql.update(update, text, gid));
+    }
+
+    public int purge(Statements sql, Duration retention, int limit) throws SQLException {
         String old =
                 "(state = 4 OR (state = 3 AND note = '')) AND decided_ms < " + now + " - ? AND deadline_ms < " + now;
-        return oldRows.deleteSome(handle.getConnection(), limit, old, retention.toMillis());
+        return new OldRows(table, List.of("gid"), old, List.of(retention.toMillis())).deleteSome(sql, limit);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Claims (takes over) abandoned transactions in the transaction log's table, each in a database transaction of its own.
  * Thread-safe.
  */
-public record SqlClaims(LogDatabase database, LeaseTable leases, Claim claim) {
+public record SqlClaims(LogDatabase database, LogTable table, LeaseTable leases, Claim claim) {
 
     /**
      * Claims up to {@code limit} transactions. Skips unreadable transactions, and those whose rows a dead
@@ -22,7 +22,7 @@ public record SqlClaims(LogDatabase database, LeaseTable leases, Claim claim) {
         for (int start = 0; ; start += limit) {
             int passedOver = start;
             List<LeaseTable.Abandoned> found = database.ask(
-                    "list of abandoned transactions", handle -> leases.abandoned(handle, claim, passedOver, limit));
+                    "list of abandoned transactions", session -> leases.abandoned(session, claim, passedOver, limit));
             List<TxnRecord> claimed = found.stream()
                     .filter(each -> each.hasKind() || isWanted(each.gid()))
                     .flatMap(each -> claim(each).stream())
@@ -42,7 +42,7 @@ public record SqlClaims(LogDatabase database, LeaseTable leases, Claim claim) {
             return true;
         }
         try {
-            return database.ask("reading of '" + gid + "'", handle -> LogTable.find(handle, gid))
+            return database.ask("reading of '" + gid + "'", session -> table.find(session, gid))
                     .filter(found -> claim.takes("", found))
                     .isPresent();
         } catch (UnreadableEntryException e) {
@@ -52,6 +52,6 @@ public record SqlClaims(LogDatabase database, LeaseTable leases, Claim claim) {
 
     private Optional<TxnRecord> claim(LeaseTable.Abandoned found) {
         return database.inTransaction(
-                "claim of '" + found.gid() + "'", handle -> leases.claim(handle, claim.coordinator(), found));
+                "claim of '" + found.gid() + "'", session -> leases.claim(session, claim.coordinator(), found));
     }
 }

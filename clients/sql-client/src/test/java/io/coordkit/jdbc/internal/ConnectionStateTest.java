@@ -1,0 +1,149 @@
+package io.coordkit.jdbc.internal;
+
+import static io.coordkit.jdbc.internal.TestDatabase.lane;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** A connection may come in any state, and goes back as it came. */
+class ConnectionStateTest {
+    private static final Lane.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1 WHERE id = 1");
+
+    @ParameterizedTest
+    @EnumSource
+    void abandonedTransaction_isRolledBack_andOurWriteIsCommitted(Kind kind) throws SQLException {
+        TestDatabase database = TestDatabase.of(kind);
+        var pool = database.tomcat(1);
+        try {
+            Lane lane = lane(pool);
+            try (Connection last = pool.getConnection()) {
+                last.setAutoCommit(false);
+                Statements.on(last).execute("INSERT INTO t VALUES (2, 100)");
+            }
+
+            lane.call(Repeats.NEVER, WRITE);
+
+            assertThat(database.number("SELECT SUM(n) FROM t")).isEqualTo(1);
+            try (Connection next = pool.getConnection()) {
+                assertThat(next.getAutoCommit()).isFalse();
+                assertThat(next.getNetworkTimeout()).isZero();
+            }
+        } finally {
+            pool.close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void connectionThatWasLeftReadOnly_writes_andStaysReadOnly(Kind kind) throws SQLException {
+        TestDatabase database = TestDatabase.of(kind);
+        var pool = database.tomcat(1);
+        try {
+            Lane lane = lane(pool);
+            try (Connection last = pool.getConnection()) {
+                last.setReadOnly(true);
+            }
+
+            lane.call(Repeats.NEVER, session -> session.inTransaction(() -> WRITE.run(session)));
+
+            assertThat(database.number("SELECT n FROM t")).isEqualTo(1);
+            try (Connection next = pool.getConnection()) {
+                assertThat(next.isReadOnly()).isTrue();
+                assertThat(next.getAutoCommit()).isTrue();
+            }
+        } finally {
+            pool.close();
+        }
+    }
+
+    /** HikariCP sets the schema in a transaction that it leaves open. */
+    @Test
+    void schemaOfAPoolWithoutAutoCommit_staysOnTheConnection() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute("CREATE SCHEMA shop");
+        try (HikariDataSource pool = database.hikari(1)) {
+            pool.setAutoCommit(false);
+            pool.setSchema("shop");
+
+            String schema =
+                    lane(pool).call(Repeats.NEVER, sql -> sql.one(row -> row.getString(1), "SELECT current_schema"));
+
+            assertThat(schema).isEqualTo("shop");
+            try (Connection next = pool.getConnection()) {
+                assertThat(next.getSchema()).isEqualTo("shop");
+            }
+        }
+    }
+
+    @Test
+    void applicationsDataSource_isNeverCalledOnTheCallersThread() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.H2);
+        List<Thread> borrowers = new ArrayList<>();
+        Lane lane = lane(new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                borrowers.add(Thread.currentThread());
+                return database.connect();
+            }
+        });
+
+        lane.call(Repeats.NEVER, WRITE);
+
+        assertThat(borrowers).hasSize(2).doesNotContain(Thread.currentThread());
+    }
+
+    @Test
+    void actions_runAfterTheEndOfTheirTransaction_whenTheConnectionIsBack() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.H2);
+        try (HikariDataSource pool = database.hikari(1)) {
+            Lane lane = lane(pool);
+            List<String> seen = new ArrayList<>();
+            Lane.Work<Integer> work = session -> {
+                session.afterCommit(() -> seen.add("committed " + lane.call(Repeats.NEVER, WRITE)));
+                session.afterRollback(() -> seen.add("rolled back"));
+                return WRITE.run(session);
+            };
+
+            lane.once(session -> session.inTransaction(() -> work.run(session)));
+            assertThatThrownBy(() -> lane.once(
+                            session -> session.inTransaction(() -> work.run(session) + session.update("no statement"))))
+                    .isInstanceOf(SQLException.class);
+
+            assertThat(seen).containsExactly("committed 1", "rolled back");
+            assertThat(database.number("SELECT n FROM t")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void ownPool_replacesConnectionsThatRefuseWrites_andLeavesTheLoginTimeoutOfTheJvm() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        Duration limit = Duration.ofSeconds(17);
+        int loginTimeout = DriverManager.getLoginTimeout();
+        try (OwnPool pool = OwnPool.open(
+                new UrlSource(database.url(), new Properties(), limit, limit), "test", 2, limit, "The database")) {
+            Lane lane = lane(pool);
+            try (Connection one = pool.getConnection();
+                    Connection two = pool.getConnection()) {
+                Statements.on(one).execute("SET default_transaction_read_only = on");
+                Statements.on(two).execute("SET default_transaction_read_only = on");
+            }
+
+            assertThat(lane.call(Repeats.NEVER, WRITE)).isEqualTo(1);
+        }
+        assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
+    }
+}

@@ -1,0 +1,171 @@
+package io.coordkit.jdbc.internal;
+
+import static io.coordkit.jdbc.internal.TestDatabase.lane;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import io.coordkit.testkit.Patiently;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Callers may hold all connections of the pool while they wait for Coordkit. */
+class SpareConnectionsTest {
+    private static final Lane.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1");
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final ExecutorService callers = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void closeAll() throws Exception {
+        callers.shutdownNow();
+        while (!opened.isEmpty()) {
+            opened.remove(opened.size() - 1).close();
+        }
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        opened.add(resource);
+        return resource;
+    }
+
+    private Lane reserved(DataSource pool, Lane.Use use) {
+        Lane lane = lane(pool, use, Limits.MINUTE);
+        opened.add(lane::release);
+        return lane;
+    }
+
+    private void hold(DataSource pool, int connections) throws SQLException {
+        for (int i = 0; i < connections; i++) {
+            closeLater(pool.getConnection());
+        }
+    }
+
+    /** Waits much less than the pools do. */
+    private void assertWritesArrive(Lane lane, int writes) throws Exception {
+        CompletableFuture.allOf(Stream.generate(
+                                () -> CompletableFuture.runAsync(() -> lane.call(Repeats.NEVER, WRITE), callers))
+                        .limit(writes)
+                        .toArray(CompletableFuture<?>[]::new))
+                .get(20, TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HikariCP", "Tomcat", "DBCP"})
+    void exhaustedPool_stillServesEveryCall(String product) throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.H2);
+        DataSource pool;
+        if (product.equals("HikariCP")) {
+            pool = closeLater(database.hikari(8));
+        } else if (product.equals("Tomcat")) {
+            var tomcat = database.tomcat(8);
+            opened.add(tomcat::close);
+            pool = tomcat;
+        } else {
+            BasicDataSource dbcp = closeLater(new BasicDataSource()); // has 8 by default
+            dbcp.setUrl(database.url());
+            pool = dbcp;
+        }
+        Lane lane = reserved(pool, Lane.Use.STATEMENTS);
+        hold(pool, 7);
+
+        assertWritesArrive(lane, 50);
+
+        assertThat(database.number("SELECT n FROM t")).isEqualTo(50);
+    }
+
+    @Test
+    void applicationsCodeOnItsSpareConnection_canCallCoordkit() throws Exception {
+        HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(10));
+        Lane statements = reserved(pool, Lane.Use.STATEMENTS);
+        Lane steps = reserved(pool, Lane.Use.USER_CODE);
+        hold(pool, 8);
+
+        assertThat(steps.<Integer>call(Repeats.NEVER, step -> statements.call(Repeats.NEVER, WRITE)))
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "4, 0", "5, 1", "10, 5"})
+    void allClientsTogether_leaveHalfOfThePool_andAtLeastFour(int size, int kept) throws SQLException {
+        HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(size));
+
+        List<Lane> lanes = Stream.generate(() -> reserved(pool, Lane.Use.RENEWALS))
+                .limit(7)
+                .toList();
+
+        assertThat(lanes).filteredOn(Lane::isIndependent).hasSize(kept);
+    }
+
+    @Test
+    void clientsOnOnePool_shareOneConnection_untilTheLastHasLeft() throws Exception {
+        HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(5));
+        Lane first = reserved(pool, Lane.Use.STATEMENTS);
+        Lane second = reserved(pool, Lane.Use.STATEMENTS);
+        hold(pool, 4);
+
+        first.release();
+        assertWritesArrive(second, 1);
+
+        second.release();
+        Patiently.await(
+                "the spare is back",
+                Duration.ofSeconds(20),
+                () -> pool.getHikariPoolMXBean().getActiveConnections() == 4);
+    }
+
+    /** A pool reports a connection that stays away as a leak, and cannot retire it. */
+    @Test
+    void spareConnection_isExchanged() throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        HikariDataSource pool = closeLater(database.hikari(5));
+        reserved(pool, Lane.Use.STATEMENTS);
+        long newest = database.number("SELECT " + startedAt("max"));
+
+        pool.getHikariPoolMXBean().softEvictConnections();
+
+        Patiently.await(
+                "all connections are new",
+                Duration.ofSeconds(20),
+                () -> database.number("SELECT " + startedAt("min")) > newest);
+    }
+
+    private static String startedAt(String which) {
+        return "extract(epoch FROM " + which + "(backend_start)) * 1e6 FROM pg_stat_activity"
+                + " WHERE datname = current_database()";
+    }
+
+    @Test
+    void renewalsOnASmallPool_keepTheOfferedConnection_andReplaceItIfTheServerHasClosedIt() throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        HikariDataSource pool = closeLater(database.hikari(2));
+        Lane renewals = reserved(pool, Lane.Use.RENEWALS);
+        reserved(pool, Lane.Use.STATEMENTS).once(session -> {
+            renewals.keep(session);
+            session.execute("SET idle_session_timeout = '1s'; SET application_name = 'kept'");
+            return true;
+        });
+        hold(pool, 1);
+        assertWritesArrive(renewals, 1);
+
+        String kept = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
+                + " AND application_name = 'kept'";
+        Patiently.await("the server has closed it", Duration.ofSeconds(20), () -> database.number(kept) == 0);
+
+        assertWritesArrive(renewals, 1);
+    }
+}

@@ -1,0 +1,51 @@
+package io.coordkit.id.sql;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.UrlSource;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Properties;
+import javax.sql.DataSource;
+
+/**
+ * Where the tables of ids are. Immutable.
+ *
+ * @param schema the user's setting
+ * @param ifVanished the message if the database is gone once its last connection is closed; empty if it always stays
+ */
+record IdDatabase(DataSource source, Optional<String> schema, Optional<String> ifVanished) {
+    /** How long a call waits for an answer, unless the data source has a limit of its own. */
+    static final Duration ANSWER = Duration.ofSeconds(10);
+
+    static IdDatabase of(DataSource source, Optional<String> schema) {
+        return new IdDatabase(source, schema, Optional.empty());
+    }
+
+    /** A database to which each call opens a new connection. */
+    static IdDatabase at(String jdbcUrl, Properties login, Optional<String> schema, Duration limit) {
+        return new IdDatabase(
+                new UrlSource(jdbcUrl, login, limit, limit),
+                schema,
+                Dialect.all()
+                        .flatMap(dialect -> dialect.mayVanish(jdbcUrl).stream())
+                        .findFirst());
+    }
+
+    /** Returns the lane for the calls after the start. Checks first that the table has outlived its connection. */
+    Lane lane(SqlClient client, Table table) {
+        Lane lane = client.lane(Lane.Use.STATEMENTS, Limits.unlessSet(ANSWER));
+        if (ifVanished.isPresent()
+                && lane.call(Repeats.NEVER, sql -> sql.dialect().columns(sql, table))
+                        .isEmpty()) {
+            throw new ConfigurationException(ifVanished.get());
+        }
+        lane.reserve();
+        return lane;
+    }
+}
