@@ -3,6 +3,8 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import javax.sql.DataSource;
+import java.time.Duration;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
@@ -40,6 +42,13 @@ class LogSurroundingsTest {
         }
     }
 
+    /** A log keeps spare connections only while a coordinator uses it. */
+    private static TransactionalLog inUse(DataSource pool) {
+        TransactionalLog log = SqlTxnLog.using(pool);
+        log.join("surroundings", Duration.ofMinutes(10));
+        return log;
+    }
+
     abstract static class Cases extends SurroundingsContract {
         @Override
         protected void createTables(String jdbcUrl) {
@@ -51,7 +60,7 @@ class LogSurroundingsTest {
             TxnLogContract rules = new TxnLogContract() {
                 @Override
                 protected TxnLog openLog() {
-                    return surroundings.open(SqlTxnLog::using);
+                    return surroundings.open(LogSurroundingsTest::inUse);
                 }
             };
             return List.of(rules, new OwnWrites(surroundings));
@@ -63,7 +72,7 @@ class LogSurroundingsTest {
         @InSurroundings
         void areCommittedOnlyWithTheirDecision() {
             surroundings.execute("CREATE TABLE orders (gid VARCHAR(64))");
-            try (TransactionalLog log = surroundings.open(SqlTxnLog::using)) {
+            try (TransactionalLog log = surroundings.open(LogSurroundingsTest::inUse)) {
                 // Several rounds, so that the writes meet connections in different states.
                 List<String> gids =
                         IntStream.range(0, 7).mapToObj(i -> "order-" + i).toList();

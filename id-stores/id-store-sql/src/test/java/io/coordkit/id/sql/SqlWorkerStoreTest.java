@@ -111,8 +111,8 @@ class SqlWorkerStoreTest {
         MysqlDataSource dataSource = new MysqlDataSource();
         dataSource.setUrl(SERVER.createDatabase("manual"));
 
-        try (WorkerLeaseSource workers = SqlWorkerLeases.using(ManualCommit.from(dataSource));
-                WorkerLease lease = workers.acquire("order", 2, Duration.ofSeconds(1))) {
+        try (WorkerLeaseSource workers = SqlWorkerLeases.using(ManualCommit.from(dataSource))) {
+            WorkerLease lease = workers.acquire("order", 2, Duration.ofSeconds(1));
             List<Integer> stored = Jdbi.create((DataSource) dataSource)
                     .withHandle(db -> db.select("SELECT worker FROM coordkit_worker_lease")
                             .mapTo(Integer.class)
