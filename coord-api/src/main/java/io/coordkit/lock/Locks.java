@@ -7,8 +7,6 @@ import io.coordkit.config.internal.StoreUri;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.observe.CoordObserver;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -81,12 +79,7 @@ public final class Locks {
                 LockBackendProvider::schemes,
                 "redis://localhost:6379",
                 MODULES);
-        try {
-            URI parsed = new URI(store.text());
-            return () -> store.provider().open(parsed, settings);
-        } catch (URISyntaxException e) { // e.getMessage() contains the URI, which may include a password
-            throw new ConfigurationException("Lock URI is malformed: " + e.getReason() + " at index " + e.getIndex());
-        }
+        return () -> store.provider().open(store.text(), settings);
     }
 
     private static LockOptions options(Settings settings) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -192,7 +193,19 @@ public interface Dialect {
     List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException;
 
     /** A column of a key. Its name has a remark if the key covers only a part of the column. */
-    record KeyColumn(String key, String column) {}
+    record KeyColumn(String key, String column) {
+        /** Returns the name of a key that has exactly these columns, which are given in lower case. */
+        public static Optional<String> keyOf(List<KeyColumn> keys, Set<String> columns) {
+            return keys.stream()
+                    .map(KeyColumn::key)
+                    .filter(key -> keys.stream()
+                            .filter(each -> each.key().equals(key))
+                            .map(each -> each.column().toLowerCase(Locale.ROOT))
+                            .collect(Collectors.toSet())
+                            .equals(columns))
+                    .findFirst();
+        }
+    }
 
     boolean isView(Statements sql, Table table) throws SQLException;
 

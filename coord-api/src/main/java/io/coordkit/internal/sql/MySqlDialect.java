@@ -279,13 +279,19 @@ enum MySqlDialect implements Dialect {
                 "SELECT " + String.join(", ", rows.key()) + " FROM " + rows.table() + " WHERE " + rows.condition()
                         + " LIMIT " + limit,
                 rows.arguments());
+        if (keys.isEmpty()) {
+            return 0;
+        }
+        // Without the hint, the database reads the whole table if these are many of its rows.
+        String byKey = KeyColumn.keyOf(uniqueKeys(sql, rows.table()), Set.copyOf(rows.key()))
+                .map(key -> " FORCE INDEX (" + quote(key) + ")")
+                .orElse("");
         String oneRow = "(" + String.join(" = ? AND ", rows.key()) + " = ?)";
         int deleted = 0;
         for (int from = 0; from < keys.size(); from += OldRows.AT_ONCE) {
             List<List<Object>> some = keys.subList(from, Math.min(keys.size(), from + OldRows.AT_ONCE));
-            // Without the hint, the database reads the whole table if these are many of its rows.
             deleted += sql.update(
-                    "DELETE " + rows.table() + " FROM " + rows.table() + " FORCE INDEX (PRIMARY) WHERE ("
+                    "DELETE " + rows.table() + " FROM " + rows.table() + byKey + " WHERE ("
                             + String.join(" OR ", Collections.nCopies(some.size(), oneRow)) + ") AND ("
                             + rows.condition() + ")",
                     some.stream().flatMap(List::stream).toList(),

@@ -7,7 +7,7 @@ import java.util.List;
  * The rows of a table that are no longer needed. They are deleted by their keys, and only if they still meet the
  * condition then. Those who use other rows of the table are not delayed. The connection must be in auto-commit mode.
  *
- * @param key the columns of the table's primary key
+ * @param key the columns of a unique key of the table
  * @param condition an SQL condition, with a question mark for each argument
  */
 public record OldRows(Table table, List<String> key, String condition, List<Object> arguments) {

@@ -1,7 +1,9 @@
 package io.coordkit.lock.spi;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,10 +16,24 @@ public interface LockBackendProvider {
     /**
      * Connects to the store, and checks that it can give the backend's guarantees.
      *
-     * @throws io.coordkit.ConfigurationException if the URI or a setting is malformed
+     * @throws ConfigurationException if the URI or a setting is malformed
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     LockBackend open(URI uri, Settings settings);
+
+    /**
+     * Parses the address, and calls {@link #open(URI, Settings)}. Override this method only if the store has addresses
+     * that are not valid URIs.
+     */
+    default LockBackend open(String uri, Settings settings) {
+        URI parsed;
+        try {
+            parsed = new URI(uri);
+        } catch (URISyntaxException e) { // e.getMessage() contains the URI, which may include a password
+            throw new ConfigurationException("Lock URI is malformed: " + e.getReason() + " at index " + e.getIndex());
+        }
+        return open(parsed, settings);
+    }
 
     /**
      * Returns a backend that uses a client object of the application, and does not close it. Empty if this module does

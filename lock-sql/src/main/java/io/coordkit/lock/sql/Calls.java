@@ -2,56 +2,57 @@ package io.coordkit.lock.sql;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.CallTimeouts;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.NoConnectionException;
+import io.coordkit.jdbc.internal.Repeats;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Runs calls to the database on threads of their own, which end when they are idle. Thread-safe. */
+/** Runs work in the database on other threads, and reports its result within a time limit. Thread-safe. */
 final class Calls implements AutoCloseable {
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Duration REPEAT_FOR = Duration.ofSeconds(3);
+
+    private final Executor threads;
     private final String place;
-    private final ThreadPoolExecutor threads;
-    private final CallTimeouts timeouts = new CallTimeouts(Connections.ANSWER_TIMEOUT);
+    private final Repeats repeats;
+    private final CallTimeouts timeouts = new CallTimeouts(ANSWER_TIMEOUT);
+    private volatile boolean closed;
 
     /**
-     * @param count how many calls run at the same time
+     * All work on locks is idempotent, so it also runs again if its connection was lost.
+     *
      * @param place the name of the database, as the beginning of messages
+     * @param repeatAfter the other failures after which work runs again
      */
-    Calls(int count, String place) {
+    Calls(Executor threads, String place, Predicate<Failure> repeatAfter) {
+        Predicate<Failure> after = repeatAfter.or(Failure.LOST_CONNECTION::equals);
+        this.repeats =
+                new Repeats(REPEAT_FOR, 1, e -> !(e instanceof NoConnectionException) && after.test(Failure.of(e)));
+        this.threads = threads;
         this.place = place;
-        this.threads = new ThreadPoolExecutor(
-                count, count, IDLE.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "coordkit-lock-sql");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
     }
 
     /**
-     * Runs a call. If the call has not begun when the time for an answer is over, it never runs.
-     *
-     * @param call gets a function that returns whether the time for an answer is over
+     * Runs work on a connection of the lane. If there is none when the time for an answer is over, the work never runs.
+     * Otherwise it could run after later work, such as a release.
      */
-    <T> CompletionStage<T> call(Function<BooleanSupplier, T> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        try {
-            threads.execute(() -> {
-                if (!answer.isDone()) {
-                    complete(answer, call);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new BackendUnreachableException(place + " is closed", e));
+    <T> CompletableFuture<T> call(Lane lane, Lane.Work<T> work) {
+        if (closed) {
+            return CompletableFuture.failedFuture(new BackendUnreachableException(place + " is closed", null));
         }
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        threads.execute(() -> {
+            if (!answer.isDone()) {
+                complete(answer, lane, work);
+            }
+        });
         return timeouts.limit(answer)
                 .exceptionallyCompose(failure ->
                         CompletableFuture.failedFuture(failure instanceof TimeoutException ? noAnswer() : failure));
@@ -59,24 +60,26 @@ final class Calls implements AutoCloseable {
 
     private BackendUnreachableException noAnswer() {
         return new BackendUnreachableException(
-                place + " did not answer within " + Connections.ANSWER_TIMEOUT
-                        + ", or its connection pool had no free connection",
+                place + " did not answer within " + ANSWER_TIMEOUT + ", or its connection pool had no free connection",
                 null);
     }
 
-    private static <T> void complete(CompletableFuture<T> answer, Function<BooleanSupplier, T> call) {
+    private <T> void complete(CompletableFuture<T> answer, Lane lane, Lane.Work<T> work) {
         try {
-            answer.complete(call.apply(answer::isDone));
+            answer.complete(lane.call(repeats, session -> {
+                if (answer.isDone()) {
+                    throw new CancellationException("the connection was opened too late");
+                }
+                return work.run(session);
+            }));
         } catch (RuntimeException | Error e) {
             answer.completeExceptionally(e);
         }
     }
 
-    /**
-     * Running and queued calls end normally. No thread is interrupted, because that would close an H2 database.
-     */
+    /** Running and queued calls end normally. No thread is interrupted, because that would close an H2 database. */
     @Override
     public void close() {
-        threads.shutdown();
+        closed = true;
     }
 }

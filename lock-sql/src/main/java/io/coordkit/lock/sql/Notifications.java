@@ -1,24 +1,32 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.jdbc.internal.Session;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
-/** Tells waiters of released locks. Belongs to one connection and one thread. */
+/** How a database tells waiters of released locks. Stateless. */
 interface Notifications {
-    /** For connections that receive no notifications. */
-    Notifications NONE = wait -> {
-        LockSupport.parkNanos(wait.toNanos());
-        return List.of();
-    };
-
     /**
-     * Waits for notifications up to the given time.
+     * Finds out whether this connection would receive what other connections send. Its driver or a pooler may prevent
+     * that.
      *
-     * @return the locks that were released
+     * @param others runs statements on other connections
      */
-    List<Release> await(Duration wait) throws SQLException;
+    boolean reach(Session session, SqlDatabase others) throws SQLException;
+
+    /** Starts to listen on a connection that notifications {@link #reach}. */
+    Subscription listen(Session session) throws SQLException;
+
+    /** Belongs to one connection and one thread. */
+    interface Subscription extends AutoCloseable {
+        /** Waits for notifications up to the given time, and returns the releases that they report. */
+        List<Release> await(Duration wait) throws SQLException;
+
+        /** Without this, the connection would still receive notifications when it is back in its pool. */
+        @Override
+        void close() throws SQLException;
+    }
 
     /**
      * The release of a lock for which requests wait. It names them by their {@link SqlRequest#ticket() tickets}.

@@ -1,66 +1,116 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.Session;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import org.jdbi.v3.core.Handle;
-import org.postgresql.PGConnection;
-import org.postgresql.PGNotification;
 
-/** Receives the notifications that {@link PostgreSqlRows} sends, on one connection. */
+/**
+ * The notifications of {@link PostgreSqlRows}. JDBC has no methods to receive them. Those of the driver are called by
+ * reflection, because an application server may hide the driver's classes from Coordkit.
+ */
 final class PostgreSqlNotifications implements Notifications {
-    static final String CHANNEL = "coordkit_lock";
+    private static final String CHANNEL = "coordkit_lock";
+    private static final String DRIVER = "org.postgresql.PGConnection";
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PROBE_STEP = Duration.ofMillis(50);
 
-    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(1);
-    private static final long TEST = 0; // no request has this ticket
+    /** @param tickets separated by spaces; the first one is notified */
+    static boolean send(Statements sql, String tickets) throws SQLException {
+        return sql.one(row -> true, "SELECT pg_notify('" + CHANNEL + "', ?)", tickets);
+    }
 
-    private final PGConnection connection;
-
-    private PostgreSqlNotifications(PGConnection connection) {
-        this.connection = connection;
+    /** The probe comes from another connection. A pooler delivers a connection's own notification with its answer. */
+    @Override
+    public boolean reach(Session session, SqlDatabase others) throws SQLException {
+        Optional<DriverTypes.Unwrapped> driver = DriverTypes.unwrap(session.connection(), DRIVER);
+        if (driver.isEmpty() || !keepsItsProcess(session, others)) {
+            return false;
+        }
+        long probe = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, 0); // no request has such a ticket
+        try (Subscription subscription = listen(session)) {
+            others.call(other -> send(other, Long.toString(probe))).join();
+            for (long sent = System.nanoTime(); System.nanoTime() - sent < PROBE_TIMEOUT.toNanos(); ) {
+                if (subscription.await(PROBE_STEP).stream().anyMatch(each -> each.notified() == probe)) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     /**
-     * Starts to listen, until the handle is closed. Some poolers, such as PgBouncer in transaction mode, accept LISTEN
-     * but deliver nothing. So this method sends a notification to itself, and returns {@link Notifications#NONE} if it
-     * does not arrive.
+     * Recognises a pooler that lends the server's processes for one transaction, such as PgBouncer in transaction mode.
+     * It gives this connection the next process in turn, or gives another connection the process that was used last. A
+     * {@code LISTEN} would stay in some process, because the {@code UNLISTEN} may reach another one.
      */
-    static Notifications listen(Handle handle) throws SQLException {
-        if (!handle.getConnection().isWrapperFor(PGConnection.class)) {
-            return NONE;
-        }
-        handle.addCleanable(() -> stopListening(handle));
-        handle.execute("LISTEN " + CHANNEL);
-        handle.execute("NOTIFY " + CHANNEL + ", '" + TEST + "'");
-        Notifications notifications =
-                new PostgreSqlNotifications(handle.getConnection().unwrap(PGConnection.class));
-        return notifications.await(TEST_TIMEOUT).isEmpty() ? NONE : notifications;
+    private static boolean keepsItsProcess(Session session, SqlDatabase others) throws SQLException {
+        int first = process(session);
+        return process(session) == first
+                && others.call(PostgreSqlNotifications::process).join() != first
+                && process(session) == first;
     }
 
-    /** Without this, the connection would still receive notifications when it is back in its pool. */
-    private static void stopListening(Handle handle) {
-        try (Statement statement = handle.getConnection().createStatement()) {
-            statement.execute("UNLISTEN " + CHANNEL);
-        } catch (SQLException e) {
-            // The connection is broken, so it receives nothing any more.
-        }
+    private static int process(Statements sql) throws SQLException {
+        return sql.one(row -> row.getInt(1), "SELECT pg_backend_pid()");
     }
 
     @Override
-    public List<Release> await(Duration wait) throws SQLException {
-        List<Release> releases = new ArrayList<>();
-        PGNotification[] received = connection.getNotifications((int) wait.toMillis());
-        if (received != null) {
-            for (PGNotification each : received) {
-                List<Long> tickets = Stream.of(each.getParameter().split(" ", -1))
-                        .map(Long::valueOf)
+    public Subscription listen(Session session) throws SQLException {
+        DriverTypes.Unwrapped driver = DriverTypes.unwrap(session.connection(), DRIVER)
+                .orElseThrow(() -> new SQLException("The driver of this connection receives no notifications"));
+        session.execute("LISTEN " + CHANNEL);
+        return new Subscription() {
+            @Override
+            public List<Release> await(Duration wait) throws SQLException {
+                return payloads(driver, (int) wait.toMillis()).stream()
+                        .flatMap(payload -> release(payload).stream())
                         .toList();
-                releases.add(new Release(tickets.get(0), tickets.subList(1, tickets.size())));
             }
+
+            @Override
+            public void close() throws SQLException {
+                session.execute("UNLISTEN " + CHANNEL);
+                payloads(driver, -1); // the driver would keep the last ones for the connection's next user
+            }
+        };
+    }
+
+    /** @param millis how long to wait; -1 for not at all */
+    private static List<String> payloads(DriverTypes.Unwrapped driver, int millis) throws SQLException {
+        try {
+            Method receive = driver.type().getMethod("getNotifications", int.class);
+            List<String> payloads = new ArrayList<>();
+            if (receive.invoke(driver.target(), millis) instanceof Object[] received) {
+                for (Object each : received) {
+                    Method payload = receive.getReturnType().getComponentType().getMethod("getParameter");
+                    payloads.add(String.valueOf(payload.invoke(each)));
+                }
+            }
+            return payloads;
+        } catch (ReflectiveOperationException e) {
+            throw e instanceof InvocationTargetException && e.getCause() instanceof SQLException failure
+                    ? failure
+                    : new SQLException("The driver did not return its notifications", e);
         }
-        return releases;
+    }
+
+    /** Empty if other software has sent this text. */
+    private static Optional<Release> release(String payload) {
+        try {
+            List<Long> tickets =
+                    Stream.of(payload.split(" ", -1)).map(Long::valueOf).toList();
+            return Optional.of(new Release(tickets.get(0), tickets.subList(1, tickets.size())));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
     }
 }

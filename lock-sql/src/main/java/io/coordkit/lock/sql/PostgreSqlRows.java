@@ -1,11 +1,12 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.lock.spi.Answer;
 import java.sql.SQLException;
-import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jdbi.v3.core.Handle;
 
 /**
  * The statements for the lock table in PostgreSQL. They return values of the row that they have written, also if a
@@ -47,93 +48,90 @@ final class PostgreSqlRows extends LockRows {
             + " VALUES (?, ?, {now} * 1000, {now} + ?) ON CONFLICT DO NOTHING RETURNING last_grant";
     private static final String DEQUEUE =
             "UPDATE {table} SET waiters = array_remove(waiters, ?) WHERE name = ? AND ? = ANY (waiters)";
-    /**
-     * Also passes on a notification, if the notified waiter leaves without having taken the lock. Does not wait until
-     * the release is on disk, only until others see it. If the server crashes before that, the lock is free when its
-     * TTL is over, as after the crash of a client. The next grant waits for the disk, and so also for this release.
-     */
+    /** Also passes on a notification, if the notified waiter leaves without having taken the lock. */
     private static final String RELEASE = "UPDATE {table} SET holder = '', expires_at = 0, notified = waiters[1],"
             + " waiters = array_remove(waiters, waiters[1]),"
             + " reserved_until = CASE WHEN waiters = '{}' THEN 0 ELSE {now} + " + RESERVED + " END"
             + " WHERE name = ? AND (holder = ? OR (holder = '' AND notified = ?))"
-            + " RETURNING concat_ws(' ', notified, waiters[1], waiters[2], waiters[3]),"
-            + " set_config('synchronous_commit', 'off', true)";
+            + " RETURNING concat_ws(' ', notified, waiters[1], waiters[2], waiters[3])";
+    /**
+     * Does not wait until the release is on disk, only until others see it. If the server crashes before that, the lock
+     * is free when its TTL is over, as after the crash of a client. The next grant waits for the disk, and so also for
+     * this release. Not for a lease, which may last for hours.
+     */
+    private static final String RELEASE_QUICKLY = RELEASE + ", set_config('synchronous_commit', 'off', true)";
 
-    private static final String NOTIFY = "SELECT pg_notify('" + PostgreSqlNotifications.CHANNEL + "', ?)";
+    private static final String RENEW = "WITH unlocked AS MATERIALIZED (SELECT name FROM {table}" + HELD
+            + " FOR NO KEY UPDATE SKIP LOCKED) UPDATE {table} l SET expires_at = {now} + ? FROM unlocked"
+            + " WHERE l.name = unlocked.name RETURNING l.holder";
 
-    PostgreSqlRows(String table, String now) {
-        super(table, now, "");
-    }
-
-    /** A released lock is reserved for the notified waiter. Others that asked now would only cost statements. */
-    @Override
-    String takenUntil() {
-        return "GREATEST(expires_at, reserved_until)";
-    }
-
-    @Override
-    String queue() {
-        return "array_to_string(waiters, ' ')";
+    /** A released lock is reserved for the notified waiter. Others that asked then would only cost statements. */
+    PostgreSqlRows(Statements sql, Table table) {
+        super(sql, table, "GREATEST(expires_at, reserved_until)", "array_to_string(waiters, ' ')");
     }
 
     @Override
-    Notifications listen(Handle handle) throws SQLException {
-        return PostgreSqlNotifications.listen(handle);
+    Optional<Notifications> notifications() {
+        return Optional.of(new PostgreSqlNotifications());
     }
 
     @Override
-    Answer request(Handle handle, SqlRequest request, boolean waits) {
+    Answer request(Statements sql, SqlRequest request, boolean waits) throws SQLException {
         String statement = waits ? TAKE_OR_ENQUEUE : TAKE;
-        return update(handle, statement, request)
-                .or(() -> takeNew(handle, request))
-                // If another client has created the row meanwhile, a waiting request must still get into the queue.
-                .or(() -> update(handle, statement, request))
-                .orElseGet(() -> request.busy(UNKNOWN));
+        Optional<Answer> answer = update(sql, statement, request);
+        if (answer.isEmpty()) {
+            answer = sql.first(
+                    row -> request.granted(row.getLong(1)),
+                    text(TAKE_NEW),
+                    request.nameBytes(),
+                    request.id(),
+                    request.ttlMillis());
+        }
+        if (answer.isEmpty()) {
+            // If another client has created the row meanwhile, a waiting request must still get into the queue.
+            answer = update(sql, statement, request);
+        }
+        return answer.orElseGet(() -> request.busy(UNKNOWN));
     }
 
     /** Runs a statement for the lock's row. Returns empty if there is no row, or if {@link #TAKE} found it taken. */
-    private Optional<Answer> update(Handle handle, String statement, SqlRequest request) {
-        return PlainSql.query(
-                handle,
+    private Optional<Answer> update(Statements sql, String statement, SqlRequest request) throws SQLException {
+        return sql.first(
                 row -> row.getBoolean(1) ? request.granted(row.getLong(2)) : request.busy(row.getLong(3)),
-                sql(statement),
+                text(statement),
                 request.id(),
                 request.ticket(),
                 request.ttlMillis(),
                 request.nameBytes());
     }
 
-    private Optional<Answer> takeNew(Handle handle, SqlRequest request) {
-        return PlainSql.query(
-                handle,
-                row -> request.granted(row.getLong(1)),
-                sql(TAKE_NEW),
-                request.nameBytes(),
-                request.id(),
-                request.ttlMillis());
-    }
-
     @Override
-    void release(Handle handle, SqlRequest request) {
+    void release(Statements sql, SqlRequest request) throws SQLException {
         if (request.mayWait()) {
-            PlainSql.update(handle, sql(DEQUEUE), request.ticket(), request.nameBytes(), request.ticket());
+            sql.update(text(DEQUEUE), request.ticket(), request.nameBytes(), request.ticket());
         }
-        PlainSql.query(
-                        handle,
+        String tickets = sql.first(
                         row -> row.getString(1),
-                        sql(RELEASE),
+                        text(request.mayHaveLease() ? RELEASE : RELEASE_QUICKLY),
                         request.nameBytes(),
                         request.id(),
                         request.ticket())
-                .filter(tickets -> !tickets.isEmpty())
-                .ifPresent(tickets -> PlainSql.query(handle, row -> tickets, NOTIFY, tickets));
+                .orElse("");
+        if (!tickets.isEmpty()) {
+            PostgreSqlNotifications.send(sql, tickets);
+        }
+    }
+
+    @Override
+    List<String> renewSome(Statements sql, List<SqlRequest> requests, long ttlMillis) throws SQLException {
+        return sql.list(row -> row.getString(1), text(RENEW, requests), names(requests), ids(requests), ttlMillis);
     }
 
     /** Does nothing, because each release reserves the lock for a waiter. */
     @Override
-    void reserve(Handle handle, Collection<SqlRequest> waiters, Map<String, Taken> taken) {}
+    void reserve(Statements sql, List<SqlRequest> waiters, Map<String, Taken> taken) {}
 
     /** Does nothing, because a reservation belongs to the notified waiter, which ends it itself. */
     @Override
-    void endReservation(Handle handle, SqlRequest request) {}
+    void endReservation(Statements sql, SqlRequest request) {}
 }

@@ -1,48 +1,98 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.OwnPool;
+import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.lock.spi.Answer;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import io.coordkit.sql.JdbcUrl;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Handle;
 
 /**
  * What the lock requests of one client share: the connections, threads and statements for one database. Thread-safe.
  */
 final class SqlDatabase implements AutoCloseable {
-    /**
-     * How many connections are in use at the same time, at most: one each for renewals and wake-ups, 6 for all else.
-     */
+    /** How many connections are in use at the same time, at most: 2 for renewals, one for notifications, 5 for all else. */
     static final int MOST_CONNECTIONS = 8;
 
-    private final Connections connections;
+    /** Shorter than the time for an answer, so that the pool can report why there is no connection. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(10);
+    private static final Limits LIMITS = Limits.atMost(Calls.ANSWER_TIMEOUT);
+    private static final String NAME = "coordkit-lock-sql";
+    private static final String PLACE = "Lock database";
+
+    private final String place;
     private final LockRows rows;
+    private final Lane statements;
+    private final Lane renewing;
     private final Calls calls;
     private final Renewals renewals;
     private final Waiters waiters;
+    private final OldLocks oldLocks;
     private final Runnable onClose;
 
-    private SqlDatabase(Connections connections, LockRows rows, Runnable onClose) {
-        this.connections = connections;
+    private SqlDatabase(SqlClient client, LockRows rows, String place, Runnable onClose) {
+        this.place = place;
         this.rows = rows;
-        this.calls = new Calls(MOST_CONNECTIONS - 2, connections.place());
-        this.renewals = new Renewals(connections, rows);
-        this.waiters = new Waiters(connections, rows, renewals);
+        this.statements = client.lane(Lane.Use.STATEMENTS, LIMITS);
+        this.renewing = client.lane(Lane.Use.RENEWALS, LIMITS);
+        this.calls = new Calls(client.executor(NAME, MOST_CONNECTIONS - 3), place, Failure::isContention);
+        this.renewals = new Renewals(
+                rows,
+                renewing,
+                new Calls(client.executor(NAME + "-renewals", 1), place, Failure::isContention),
+                new Calls(client.executor(NAME + "-locked-rows", 1), place, Failure.CONFLICT::equals));
+        this.waiters = new Waiters(this, rows, statements, client.threads());
+        this.oldLocks = new OldLocks(this, rows.old());
         this.onClose = onClose;
     }
 
     /**
      * Checks the database, and creates the lock table if it is missing.
      *
-     * @param place the name of the database, as the beginning of messages
      * @param onClose closes what was opened only for this object
      * @throws io.coordkit.ConfigurationException if the database is unsuitable; the message says what to do
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
-    static SqlDatabase open(DataSource source, String place, Runnable onClose) {
-        LockRows rows = LockTable.prepare(source, place);
-        return new SqlDatabase(new Connections(source, place), rows, onClose);
+    static SqlDatabase open(DataSource source, Optional<String> schema, Runnable onClose) {
+        return open(source, schema, PLACE, onClose);
+    }
+
+    /** As {@link #open}, with a connection pool of its own. */
+    static SqlDatabase connect(String url, Properties login, Optional<String> schema) {
+        String place = PLACE + " " + JdbcUrl.place(url);
+        UrlSource source = new UrlSource(url, login, CONNECT_TIMEOUT, SOCKET_TIMEOUT);
+        OwnPool pool = OwnPool.open(source, NAME, MOST_CONNECTIONS, CONNECT_TIMEOUT, place);
+        try {
+            return open(pool, schema, place, pool::close);
+        } catch (RuntimeException e) {
+            pool.close();
+            throw e;
+        }
+    }
+
+    private static SqlDatabase open(DataSource source, Optional<String> schema, String place, Runnable onClose) {
+        SqlClient client = new SqlClient(source, place);
+        SqlDatabase database = new SqlDatabase(client, client.start(schema, LockRows::prepare), place, onClose);
+        // If the pool can spare only one connection, requests get it. Renewals then keep that of the first grant.
+        database.statements.reserve();
+        database.renewing.reserve();
+        return database;
+    }
+
+    /** The name of the database, as the beginning of messages. */
+    String place() {
+        return place;
     }
 
     LockRows rows() {
@@ -57,27 +107,28 @@ final class SqlDatabase implements AutoCloseable {
         return waiters;
     }
 
-    /**
-     * Runs an operation on a connection and a thread of its own. If the connection is not open when the time for an
-     * answer is over, the operation never runs. Otherwise it could run after a later operation, such as a release.
-     */
-    <T> CompletionStage<T> call(Function<Handle, T> operation) {
-        return calls.call(isOver -> {
-            Handle handle = connections.open();
-            boolean kept = false;
-            try {
-                if (isOver.getAsBoolean()) {
-                    throw new CancellationException("the connection was opened too late");
-                }
-                T result = connections.run(handle, operation);
-                kept = result instanceof Answer.Granted && renewals.keep(handle);
-                return result;
-            } finally {
-                if (!kept) {
-                    handle.close();
-                }
-            }
-        });
+    OldLocks oldLocks() {
+        return oldLocks;
+    }
+
+    /** Runs work on another thread; see {@link Calls#call}. */
+    <T> CompletableFuture<T> call(Lane.Work<T> work) {
+        return calls.call(statements, work);
+    }
+
+    /** As {@link #call}, but the work gets a connection whenever renewals would. */
+    <T> CompletableFuture<T> callAsRenewal(Lane.Work<T> work) {
+        return calls.call(renewing, work);
+    }
+
+    /** Takes the lock if it is free. Renewals may keep the connection, so that they have one from the beginning. */
+    Answer request(Session session, SqlRequest request, boolean waits) throws SQLException {
+        Answer answer = rows.request(session, request, waits);
+        if (answer instanceof Answer.Granted) {
+            renewing.keep(session);
+            oldLocks.deleteIfDue();
+        }
+        return answer;
     }
 
     @Override
@@ -85,6 +136,8 @@ final class SqlDatabase implements AutoCloseable {
         waiters.close();
         renewals.close();
         calls.close();
+        renewing.release();
+        statements.release();
         onClose.run();
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.config.Settings;
+import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -21,13 +22,19 @@ public final class SqlLockProvider implements LockBackendProvider {
 
     @Override
     public LockBackend open(URI uri, Settings settings) {
-        return SqlPool.open(uri.toString(), settings.text("user"), settings.text("password"));
+        return open(uri.toString(), settings);
+    }
+
+    /** Accepts every URL that the driver accepts. JDBC URLs need not be valid URIs. */
+    @Override
+    public LockBackend open(String uri, Settings settings) {
+        return new SqlLockBackend(SqlDatabase.connect(uri, UrlSource.login(settings, ""), settings.text("schema")));
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(new SqlLockBackend(SqlDatabase.open(dataSource, "Lock database", () -> {})))
+                ? Optional.of(new SqlLockBackend(SqlDatabase.open(dataSource, settings.text("schema"), () -> {})))
                 : Optional.empty();
     }
 }

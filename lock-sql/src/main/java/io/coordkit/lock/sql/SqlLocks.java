@@ -6,6 +6,7 @@ import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
 import java.util.Optional;
+import java.util.Properties;
 import javax.sql.DataSource;
 
 /**
@@ -15,7 +16,7 @@ import javax.sql.DataSource;
  * may not create it, the exception's message contains the SQL for an administrator. Only the database's clock is used.
  *
  * <p>Each holder gets a fencing token, with which the guarded data can refuse writes of older holders. Tokens also rise
- * if the table loses its rows. So you may delete rows of locks that were not used for a day.
+ * if the table loses its rows. Clients delete the rows of free locks that were last granted more than a day ago.
  *
  * <p><b>Waiting.</b> On PostgreSQL, a release notifies one waiter. On other databases, and behind a pooler that
  * delivers no notifications, each client looks for free locks with one query for all names. The interval is a tenth of
@@ -27,15 +28,17 @@ import javax.sql.DataSource;
  * <ul>
  *   <li>Waiters do not get a lock in the order of their requests, and there are no read-write locks
  *   <li>A lock can have two holders after a failover to a replica that lacks the last commits, or if the database's
- * clock
- *       is set forward. Check the fencing token where the data is written
+ *       clock is set forward. Check the fencing token where the data is written
  * </ul>
  *
  * <h2>Connections</h2>
  *
- * <p>A client uses up to 8 connections at the same time: 6 for requests and releases, one for renewals, and one while
- * it waits for a lock. The last two are kept, so that locks are renewed even if the application uses all other
- * connections of the data source. A pool for locks needs at least 3 connections, and must return them with auto-commit.
+ * <p>A client works on up to 8 connections at the same time: 5 for requests, releases and polls, 2 for renewals, and on
+ * PostgreSQL one that receives notifications while the client waits for a lock. A pool for locks needs at least 3
+ * connections. They may come in any state, and go back as they came.
+ *
+ * <p>The client keeps one connection of the application's pool, so that locks are renewed even if the application uses
+ * all others. If the pool is known to be large enough, it keeps a second one for requests and releases.
  *
  * <h2>Settings</h2>
  *
@@ -47,6 +50,8 @@ import javax.sql.DataSource;
  * <tr><th>Key</th><th>Default</th><th>Values</th><th>Meaning</th></tr>
  * <tr><td>{@code coordkit.locks.user}</td><td>none</td><td>text</td><td>the database user</td></tr>
  * <tr><td>{@code coordkit.locks.password}</td><td>none</td><td>text</td><td>the password of the database user</td></tr>
+ * <tr><td>{@code coordkit.locks.schema}</td><td>that of the connection</td><td>text</td><td>the schema of the lock
+ * table; on MySQL and MariaDB, its database. Clients exclude each other only if they use the same table</td></tr>
  * </table>
  *
  * <p>The returned clients are thread-safe.
@@ -66,8 +71,20 @@ public final class SqlLocks {
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
     public static LockClient using(DataSource dataSource, LockOptions options, CoordObserver observer) {
-        SqlDatabase database = SqlDatabase.open(dataSource, "Lock database", () -> {});
-        return Locks.on(new SqlLockBackend(database), options, LockRuntime.standard(observer));
+        return on(SqlDatabase.open(dataSource, Optional.empty(), () -> {}), options, observer);
+    }
+
+    /**
+     * Creates a lock client that uses the caller's own data source, and the lock table in the given schema. The client
+     * does not close the data source.
+     *
+     * @param schema the name of an existing schema, without quotes; on MySQL and MariaDB, of a database
+     * @throws io.coordkit.ConfigurationException if the schema does not exist, or the database is unsuitable; the
+     *     message says what to do
+     * @throws io.coordkit.BackendUnreachableException if the database does not answer
+     */
+    public static LockClient using(DataSource dataSource, String schema, LockOptions options, CoordObserver observer) {
+        return on(SqlDatabase.open(dataSource, Optional.of(schema), () -> {}), options, observer);
     }
 
     /** Creates a lock client with its own connections and default options. */
@@ -84,6 +101,10 @@ public final class SqlLocks {
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
     public static LockClient connect(String uri, LockOptions options, CoordObserver observer) {
-        return Locks.on(SqlPool.open(uri, Optional.empty(), Optional.empty()), options, LockRuntime.standard(observer));
+        return on(SqlDatabase.connect(uri, new Properties(), Optional.empty()), options, observer);
+    }
+
+    private static LockClient on(SqlDatabase database, LockOptions options, CoordObserver observer) {
+        return Locks.on(new SqlLockBackend(database), options, LockRuntime.standard(observer));
     }
 }

@@ -1,17 +1,18 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A request for a lock. Its id is in the lock's row while it has the lock. Thread-safe, and equal only to itself. */
@@ -28,6 +29,7 @@ final class SqlRequest implements Candidacy {
     private final Runnable wake;
     private volatile boolean mayHold;
     private volatile boolean mayWait;
+    private volatile boolean mayHaveLease;
     private volatile long waitsSince;
     private volatile long busyUntil;
     private @Nullable Taken taken;
@@ -124,6 +126,11 @@ final class SqlRequest implements Candidacy {
         return mayWait;
     }
 
+    /** Whether the database may keep the lock for longer than one TTL. */
+    boolean mayHaveLease() {
+        return mayHaveLease;
+    }
+
     /** When this request began to wait for a wake-up, by {@link System#nanoTime}. */
     long waitsSince() {
         return waitsSince;
@@ -139,7 +146,7 @@ final class SqlRequest implements Candidacy {
      *
      * @param take asks the database for the lock
      */
-    void takeAndWake(Function<SqlRequest, Answer> take) {
+    void takeAndWake(Statements.Call<Answer> take) throws SQLException {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
             if (abandoned) {
@@ -149,7 +156,7 @@ final class SqlRequest implements Candidacy {
         }
         try {
             long before = System.nanoTime();
-            if (take.apply(this) instanceof Answer.Granted granted) {
+            if (take.run() instanceof Answer.Granted granted) {
                 synchronized (this) {
                     taken = new Taken(granted, before);
                 }
@@ -206,12 +213,16 @@ final class SqlRequest implements Candidacy {
     private CompletionStage<Answer> send(boolean waits) {
         boolean before = mayHold; // true after a call without an answer, which may still reach the database
         mayHold = true;
-        return database.call(handle -> database.rows().request(handle, this, waits))
+        AtomicInteger attempts = new AtomicInteger();
+        return database.call(session -> {
+                    attempts.incrementAndGet();
+                    return database.request(session, this, waits);
+                })
                 .thenApply(answer -> {
                     if (answer instanceof Answer.Granted) {
                         stopWaiting();
                     } else {
-                        mayHold = before;
+                        mayHold = before || attempts.get() > 1;
                     }
                     return answer;
                 });
@@ -229,8 +240,8 @@ final class SqlRequest implements Candidacy {
         if (!mayHold && !mayWait) {
             return CompletableFuture.completedStage(null); // the database has nothing of this request
         }
-        return taken.thenCompose(ended -> database.call(handle -> {
-                    database.rows().release(handle, this);
+        return taken.thenCompose(ended -> database.call(session -> {
+                    database.rows().release(session, this);
                     return this;
                 }))
                 .thenApply(released -> null);
@@ -239,7 +250,9 @@ final class SqlRequest implements Candidacy {
     @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
         ttl = Duration.ofMillis(time.toMillis());
-        return database.renewals().renew(List.of(this)).get(0);
+        mayHaveLease = true;
+        return database.callAsRenewal(session -> database.rows().renew(session, this))
+                .thenApply(this::renewal);
     }
 
     Renewal renewal(boolean renewed) {

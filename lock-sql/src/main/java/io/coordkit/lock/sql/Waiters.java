@@ -1,5 +1,9 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Session;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -7,20 +11,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.jdbi.v3.core.Handle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wakes the waiters of one client when their locks may be free. It has a thread and a connection while a lock is busy
- * for a waiter, and a little longer.
+ * Wakes the waiters of one client when their locks may be free. It has a thread while a lock is busy for a waiter, and a
+ * little longer. It borrows a connection for each poll.
  *
- * <p>If the database sends notifications, a release wakes the next waiter at once. In addition, one query for all names
+ * <p>While the {@link Listener} listens, a release wakes the next waiter at once. In addition, one query for all names
  * looks for free locks: when a lock has expired, and every 5 s. So it also finds locks whose notification was lost,
  * because the releasing client died before it sent the notification, or because the notified client had died. The
  * clients that come next in the queue look sooner: when the lock is no longer reserved for the notified client. A
@@ -53,17 +57,25 @@ final class Waiters implements AutoCloseable {
     private static final Duration LINGER = Duration.ofSeconds(10);
     private static final Logger log = LoggerFactory.getLogger(Waiters.class);
 
-    private final Connections connections;
+    private final SqlDatabase database;
     private final LockRows rows;
-    private final Renewals renewals;
+    private final Optional<Listener> listener;
+    private final Loop loop;
     private final Map<Long, SqlRequest> waiting = new ConcurrentHashMap<>();
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicBoolean isPollDue = new AtomicBoolean();
+    private volatile long neededAt = System.nanoTime() - LINGER.toNanos();
     private volatile boolean closed;
 
-    Waiters(Connections connections, LockRows rows, Renewals renewals) {
-        this.connections = connections;
+    // Only the loop's thread uses these.
+    private long polledAt = System.nanoTime() - POLL_WITH_NOTIFICATIONS.toNanos();
+    private double randomPart = 1;
+
+    /** @param lane lends the listener its connection */
+    Waiters(SqlDatabase database, LockRows rows, Lane lane, Threads threads) {
+        this.database = database;
         this.rows = rows;
-        this.renewals = renewals;
+        this.loop = new Loop(threads, "coordkit-lock-sql-waiters", this::isActive, this::watch);
+        this.listener = rows.notifications().map(source -> new Listener(database, lane, source, this, threads));
     }
 
     /** Adds a request that may have to wait. */
@@ -77,54 +89,59 @@ final class Waiters implements AutoCloseable {
 
     /** Starts to look for released locks, because a request has to wait. */
     void start() {
-        if (!waiting.isEmpty() && !closed && running.compareAndSet(false, true)) {
-            Thread thread = new Thread(this::run, "coordkit-lock-sql-waiters");
-            thread.setDaemon(true);
-            thread.start();
+        neededAt = System.nanoTime();
+        loop.start();
+        listener.ifPresent(Listener::start);
+    }
+
+    /** Whether there are waiters, or were a short time ago. */
+    boolean isActive() {
+        return !closed && (!waiting.isEmpty() || System.nanoTime() - neededAt < LINGER.toNanos());
+    }
+
+    /** Looks for free locks without waiting for the usual interval, because notifications may have been missed. */
+    void pollSoon() {
+        isPollDue.set(true);
+    }
+
+    void released(Notifications.Release release) {
+        waiting(release.notified()).ifPresent(SqlRequest::wake);
+        release.next().forEach(ticket -> waiting(ticket).ifPresent(each -> each.setBusyAtMost(RESERVATION_OVER)));
+    }
+
+    /** Waits for a moment, and then polls if that is due. */
+    private void watch() {
+        boolean isNotified = listener.filter(Listener::isListening).isPresent();
+        Duration interval = isNotified ? POLL_WITH_NOTIFICATIONS : pollInterval();
+        long pollAt = polledAt + (long) (interval.toNanos() * randomPart);
+        LockSupport.parkNanos(untilNextLook(pollAt).toNanos());
+        if (waiting.isEmpty()) {
+            return;
+        }
+        long now = System.nanoTime();
+        neededAt = now;
+        if (isPollDue.getAndSet(false) || now - pollAt >= 0 || hasExpiredLock(now)) {
+            poll(isNotified);
+            polledAt = now;
+            randomPart = 1 + ThreadLocalRandom.current().nextDouble() / 2;
         }
     }
 
-    private void run() {
+    private void poll(boolean isNotified) {
         try {
-            while (!waiting.isEmpty() && !closed) {
-                try (Handle handle = connections.open()) {
-                    watch(handle, rows.listen(handle));
-                } catch (SQLException | RuntimeException e) {
-                    // The waiters repeat their requests, which then report the failure to their callers.
-                    waiting.values().forEach(SqlRequest::wake);
-                    log.debug("{}: looking for released locks failed and is repeated", connections.place(), e);
-                    LockSupport.parkNanos(LONGEST_POLL.toNanos());
-                }
-            }
-        } finally {
-            running.set(false);
-            start();
-        }
-    }
-
-    /** Wakes waiters until there have been none for a while. */
-    private void watch(Handle handle, Notifications notifications) throws SQLException {
-        long polledAt = System.nanoTime() - POLL_WITH_NOTIFICATIONS.toNanos(); // a lock may have become free before
-        long neededAt = System.nanoTime();
-        double randomPart = 1;
-        while (!closed && System.nanoTime() - neededAt < LINGER.toNanos()) {
-            Duration interval = notifications == Notifications.NONE ? pollInterval() : POLL_WITH_NOTIFICATIONS;
-            long pollAt = polledAt + (long) (interval.toNanos() * randomPart);
-            for (Notifications.Release release : notifications.await(untilNextLook(pollAt))) {
-                waiting(release.notified()).ifPresent(SqlRequest::wake);
-                release.next()
-                        .forEach(ticket -> waiting(ticket).ifPresent(each -> each.setBusyAtMost(RESERVATION_OVER)));
-            }
-            if (!waiting.isEmpty()) {
-                neededAt = System.nanoTime();
-                if (neededAt - pollAt >= 0 || hasExpiredLock(neededAt)) {
-                    if (notifications != Notifications.NONE || !takeForNewWaiter(handle)) {
-                        wakeWaitersOfFreeLocks(handle);
-                    }
-                    polledAt = neededAt;
-                    randomPart = 1 + ThreadLocalRandom.current().nextDouble() / 2;
-                }
-            }
+            database.call(session -> {
+                        if (isNotified || !takeForNewWaiter(session)) {
+                            wakeWaitersOfFreeLocks(session);
+                        }
+                        return this;
+                    })
+                    .join();
+        } catch (CompletionException e) {
+            // The waiters repeat their requests, which then report the failure to their callers.
+            waiting.values().forEach(SqlRequest::wake);
+            log.debug("{}: looking for released locks failed and is repeated", database.place(), e);
+            pollSoon();
+            Loop.pause();
         }
     }
 
@@ -159,22 +176,19 @@ final class Waiters implements AutoCloseable {
      *
      * @return whether there is such a waiter
      */
-    private boolean takeForNewWaiter(Handle handle) {
+    private boolean takeForNewWaiter(Session session) throws SQLException {
         List<SqlRequest> all = List.copyOf(waiting.values());
-        if (all.size() != 1
-                || System.nanoTime() - all.get(0).waitsSince() >= PATIENCE.toNanos()
-                || !renewals.isConnected()) {
+        if (all.size() != 1 || System.nanoTime() - all.get(0).waitsSince() >= PATIENCE.toNanos()) {
             return false;
         }
-        return connections.run(handle, open -> {
-            all.get(0).takeAndWake(request -> rows.request(open, request, true));
-            return true;
-        });
+        SqlRequest waiter = all.get(0);
+        waiter.takeAndWake(() -> database.request(session, waiter, true));
+        return true;
     }
 
-    private void wakeWaitersOfFreeLocks(Handle handle) {
+    private void wakeWaitersOfFreeLocks(Statements sql) throws SQLException {
         Set<String> names = waiting.values().stream().map(SqlRequest::name).collect(Collectors.toSet());
-        Map<String, LockRows.Taken> taken = connections.run(handle, open -> rows.taken(open, names));
+        Map<String, LockRows.Taken> taken = rows.taken(sql, names);
         Map<String, SqlRequest> first = new HashMap<>();
         for (SqlRequest each : waiting.values()) {
             LockRows.Taken lock = taken.get(each.name());
@@ -192,19 +206,18 @@ final class Waiters implements AutoCloseable {
         List<SqlRequest> impatient = waiting.values().stream()
                 .filter(each -> now - each.waitsSince() >= PATIENCE.toNanos())
                 .toList();
-        connections.run(handle, open -> {
-            rows.reserve(open, impatient, taken);
+        rows.reserve(sql, impatient, taken);
+        for (SqlRequest each : impatient) {
             // The reservation of a waiter that has left meanwhile would only keep others from a free lock.
-            impatient.stream()
-                    .filter(each -> !waiting.containsKey(each.ticket()))
-                    .forEach(each -> rows.endReservation(open, each));
-            return this;
-        });
+            if (!waiting.containsKey(each.ticket())) {
+                rows.endReservation(sql, each);
+            }
+        }
         // Only one can get the lock. If the first does not take it, the next poll wakes again.
         first.values().forEach(SqlRequest::wake);
     }
 
-    /** The thread ends soon after, and returns its connection. */
+    /** The threads end soon after, and the listener returns its connection. */
     @Override
     public void close() {
         closed = true;

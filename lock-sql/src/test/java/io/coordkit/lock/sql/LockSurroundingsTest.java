@@ -8,6 +8,7 @@ import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.testkit.sql.Surroundings;
 import io.coordkit.testkit.sql.SurroundingsContract;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 
 /** Locks on the application's own pool, schema and account. */
@@ -40,7 +41,7 @@ class LockSurroundingsTest {
                 @Override
                 protected LockBackend openBackend() {
                     return surroundings.open(
-                            pool -> new SqlLockBackend(SqlDatabase.open(pool, "Lock database", () -> {})));
+                            pool -> new SqlLockBackend(SqlDatabase.open(pool, Optional.empty(), () -> {})));
                 }
 
                 /** The table has no other locks. */

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,7 +34,7 @@ class PostgreSqlCrowdContractTest extends LockCrowdContract {
             config.setMaximumPoolSize(SqlDatabase.MOST_CONNECTIONS);
             HikariDataSource pool = new HikariDataSource(config);
             connectAll(pool);
-            DATABASES.add(SqlDatabase.open(WATCHED.over(pool), "Lock database", pool::close));
+            DATABASES.add(SqlDatabase.open(WATCHED.over(pool), Optional.empty(), pool::close));
         }
     }
 

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -108,7 +109,7 @@ class SqlWaitersTest {
             pool = pool(server.createDatabase("crowd"), CLIENTS + 10);
             DataSource source = statements.over(pool);
             for (int i = 0; i <= CLIENTS; i++) {
-                LockBackend client = new SqlLockBackend(SqlDatabase.open(source, "Lock database", () -> {}));
+                LockBackend client = new SqlLockBackend(SqlDatabase.open(source, Optional.empty(), () -> {}));
                 clients.add(client);
                 requests.add(client.stand("a", TTL, wakeUps::incrementAndGet));
                 assertThat(answer(requests.get(i).request()))
@@ -129,7 +130,7 @@ class SqlWaitersTest {
         }
     }
 
-    /** PgBouncer accepts LISTEN in transaction mode, but delivers no notifications. */
+    /** A proxy may accept LISTEN, but deliver no notifications. */
     @Test
     void withoutNotifications_aReleaseIsFoundByPolling(PostgreSqlServer server) throws Exception {
         WatchedDataSource deaf = new WatchedDataSource(sql -> sql.startsWith("LISTEN") ? "LISTEN nothing" : sql);
@@ -152,11 +153,12 @@ class SqlWaitersTest {
         WatchedDataSource reserving = new WatchedDataSource(sql -> sql.replace("+ 1000 END", "+ 600000 END"));
         try (HikariDataSource pool = pool(server.createDatabase("early"), 12);
                 LockBackend backend =
-                        new SqlLockBackend(SqlDatabase.open(reserving.over(pool), "Lock database", () -> {}))) {
+                        new SqlLockBackend(SqlDatabase.open(reserving.over(pool), Optional.empty(), () -> {}))) {
             Candidacy holder = backend.stand("a", TTL, () -> {});
             assertThat(answer(holder.request())).isInstanceOf(Answer.Granted.class);
+            AtomicInteger listens = new AtomicInteger();
             WatchedDataSource late = new WatchedDataSource(sql -> {
-                if (sql.startsWith("LISTEN")) {
+                if (sql.startsWith("LISTEN") && listens.incrementAndGet() == 2) { // the first one is for the probe
                     holder.abandon().toCompletableFuture().join();
                 }
                 return sql;
@@ -179,8 +181,11 @@ class SqlWaitersTest {
             Candidacy second = backend.stand("a", TTL, () -> {});
             assertThat(answer(first.request())).isInstanceOf(Answer.Granted.class);
             CountDownLatch overtaken = new CountDownLatch(1);
+            AtomicInteger requests = new AtomicInteger();
             WatchedDataSource late = new WatchedDataSource(sql -> {
-                if (sql.startsWith("LISTEN")) {
+                boolean isPoll = sql.contains("array_to_string(waiters")
+                        || (sql.contains("array_append") && requests.incrementAndGet() > 1);
+                if (isPoll && overtaken.getCount() > 0) {
                     first.abandon().toCompletableFuture().join();
                     Patiently.await(
                             "the end of the reservation",
@@ -222,7 +227,7 @@ class SqlWaitersTest {
         try (HikariDataSource pool = pool(url, 12);
                 LockBackend holding = new TestDatabase(url).open();
                 LockBackend waiting =
-                        new SqlLockBackend(SqlDatabase.open(watched.over(pool), "Lock database", () -> {}))) {
+                        new SqlLockBackend(SqlDatabase.open(watched.over(pool), Optional.empty(), () -> {}))) {
             Candidacy holder = holding.stand("a", TTL, () -> {});
             assertThat(answer(holder.request())).isInstanceOf(Answer.Granted.class);
             assertThat(answer(holding.stand("b", TTL, () -> {}).request())).isInstanceOf(Answer.Granted.class);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.spi.Answer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +20,7 @@ class TakenForWaiterTest {
 
     private final JdbcConnectionPool pool = JdbcConnectionPool.create(
             "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0", "sa", "");
-    private final SqlDatabase database = SqlDatabase.open(pool, "Lock database", () -> {});
+    private final SqlDatabase database = SqlDatabase.open(pool, Optional.empty(), () -> {});
 
     @AfterEach
     void close() {
@@ -36,7 +37,7 @@ class TakenForWaiterTest {
     }
 
     private Answer take(SqlRequest request) {
-        return database.call(handle -> database.rows().request(handle, request, true))
+        return database.call(session -> database.rows().request(session, request, true))
                 .toCompletableFuture()
                 .join();
     }
@@ -54,7 +55,7 @@ class TakenForWaiterTest {
     @Test
     void requestThatAsksAgain_hasTheLockAtOnce() throws Exception {
         SqlRequest waiter = waiter();
-        waiter.takeAndWake(this::take);
+        waiter.takeAndWake(() -> take(waiter));
         CompletableFuture<Answer> answer = waiter.request().toCompletableFuture();
         assertThat(answer).isCompletedWithValueMatching(granted -> granted instanceof Answer.Granted);
         assertThat(get(request("other").requestOnce())).isInstanceOf(Answer.Pending.class);
@@ -63,7 +64,8 @@ class TakenForWaiterTest {
     @Test
     void requestThatIsAbandonedMeanwhile_leavesTheLockFree() throws Exception {
         CompletableFuture<CompletionStage<Void>> abandoned = new CompletableFuture<>();
-        waiter().takeAndWake(request -> {
+        SqlRequest request = waiter();
+        request.takeAndWake(() -> {
             abandoned.complete(request.abandon());
             LockSupport.parkNanos(100_000_000); // enough for a release that does not wait
             return take(request);

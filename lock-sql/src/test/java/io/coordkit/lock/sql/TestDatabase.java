@@ -1,14 +1,17 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Tables;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlSchema;
 import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.Sockets;
 import io.coordkit.testkit.server.SqlServer;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.function.Supplier;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -30,7 +33,7 @@ record TestDatabase(String url) {
     }
 
     LockBackend open() {
-        return SqlPool.open(url, Optional.empty(), Optional.empty());
+        return new SqlLockBackend(SqlDatabase.connect(url, new Properties(), Optional.empty()));
     }
 
     Jdbi sql() {
@@ -54,9 +57,10 @@ record TestDatabase(String url) {
     /** The names of locks that are held or, on PostgreSQL, waited for. */
     List<String> used() {
         try (Handle handle = sql().open()) {
-            DatabaseKind dialect = DatabaseKind.of(handle.getConnection());
-            SqlSchema.create(handle.getConnection(), "coordkit_lock", LockTable.class);
-            String waited = dialect == DatabaseKind.POSTGRESQL ? " OR waiters <> '{}'" : "";
+            Statements sql = Statements.on(handle.getConnection());
+            Dialect dialect = sql.dialect();
+            Tables.of(sql, Optional.empty()).create(sql, "coordkit_lock", LockRows.class);
+            String waited = dialect.kind() == DatabaseKind.POSTGRESQL ? " OR waiters <> '{}'" : "";
             return handle.createQuery(
                             "SELECT name FROM coordkit_lock WHERE expires_at >= " + dialect.nowMillis() + waited)
                     .map((row, context) -> SqlRequest.text(row.getBytes(1)))

@@ -3,6 +3,7 @@ package io.coordkit.lock.sql;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -26,7 +27,7 @@ final class WatchedDataSource {
         return statements.get();
     }
 
-    /** Returns a data source that is watched here, on top of another one. */
+    /** Returns a data source that is watched here, on top of another one. It does not show the pool behind it. */
     DataSource over(DataSource source) {
         return watched(DataSource.class, source);
     }
@@ -37,11 +38,19 @@ final class WatchedDataSource {
                 statements.incrementAndGet();
                 args[0] = change.apply((String) args[0]);
             }
+            if (type == Statement.class && method.getName().equals("execute")) {
+                args[0] = change.apply((String) args[0]);
+            }
+            if (type == DataSource.class && method.getName().equals("isWrapperFor")) {
+                return false;
+            }
             try {
                 Object result = method.invoke(target, args);
-                return method.getName().equals("getConnection")
-                        ? watched(Connection.class, (Connection) result)
-                        : result;
+                return switch (method.getName()) {
+                    case "getConnection" -> watched(Connection.class, (Connection) result);
+                    case "createStatement" -> watched(Statement.class, (Statement) result);
+                    default -> result;
+                };
             } catch (InvocationTargetException e) {
                 throw e.getCause();
             }

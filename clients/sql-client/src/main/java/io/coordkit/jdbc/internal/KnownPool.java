@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.sql.DriverTypes;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -82,7 +83,19 @@ final class KnownPool {
 
     /** Whether a borrower would have to wait. */
     boolean isExhausted() {
-        return number(active, load) >= size();
+        int size = size();
+        return size > 0 && number(active, load) >= size;
+    }
+
+    /** After this time, the pool reports a borrowed connection as a leak. Empty if it does not, or does not tell. */
+    Optional<Duration> leakThreshold() {
+        try {
+            return pool.call("getLeakDetectionThreshold") instanceof Long millis && millis > 0
+                    ? Optional.of(Duration.ofMillis(millis))
+                    : Optional.empty();
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
+        }
     }
 
     boolean isClosed() {

@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.Failure;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * a lane has a spare connection, which it uses while the pool is exhausted. Thread-safe.
  */
 public final class Lane {
+    /** Shorter than the usual limits of pools that look for leaks. */
+    private static final Duration LONGEST_HOLD = Duration.ofSeconds(25);
+
     private static final Logger log = LoggerFactory.getLogger(Lane.class);
 
     /** The kind of work. Each kind has its own spare connection, so that it never waits for another kind. */
@@ -113,12 +117,8 @@ public final class Lane {
 
     private Session open() throws SQLException {
         Reserved mine = reserved.get();
-        boolean needsSpare = mine != null
-                && (!mine.isExchanged()
-                        || connections
-                                .knownPool()
-                                .filter(KnownPool::isExhausted)
-                                .isPresent());
+        // The pool may be exhausted a moment later, and a renewal must not wait for it then.
+        boolean needsSpare = use == Use.RENEWALS || isPoolExhausted();
         Session session = connections.open(mine != null && needsSpare ? mine.spare() : null, limits);
         keep(session);
         return session;
@@ -138,6 +138,21 @@ public final class Lane {
             session.close();
             throw e;
         }
+    }
+
+    /** After this time, close a session of {@link #hold} and borrow another one. Pools then report no leak. */
+    public Duration longestHold() {
+        return connections
+                .knownPool()
+                .flatMap(KnownPool::leakThreshold)
+                .map(threshold -> threshold.dividedBy(2))
+                .filter(half -> half.compareTo(LONGEST_HOLD) < 0)
+                .orElse(LONGEST_HOLD);
+    }
+
+    /** Whether the application's pool is known to have no free connection. */
+    public boolean isPoolExhausted() {
+        return connections.knownPool().filter(KnownPool::isExhausted).isPresent();
     }
 
     /** Offers the connection of a session of any lane, when that session ends. Only renewals may want it. */

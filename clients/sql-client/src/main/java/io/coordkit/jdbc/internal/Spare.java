@@ -15,6 +15,9 @@ final class Spare {
     /** A connection that was not used for longer is checked, because its server may have closed it. */
     private static final Duration TRUSTED = Duration.ofMillis(500);
 
+    /** When another connection is offered, one that was not used for longer is checked. */
+    private static final Duration CHECK_AFTER = Duration.ofMinutes(1);
+
     private static final int CHECK_SECONDS = 2;
 
     // All guarded by this. No I/O happens under the monitor.
@@ -33,7 +36,7 @@ final class Spare {
             taken = idle;
             idle = null;
             isLent |= taken != null;
-            isTrusted = isRecent();
+            isTrusted = !isIdleFor(TRUSTED);
         }
         if (taken == null || isTrusted || works(taken)) {
             return taken;
@@ -42,8 +45,8 @@ final class Spare {
         return null;
     }
 
-    private boolean isRecent() {
-        return System.nanoTime() - idleSince < TRUSTED.toNanos();
+    private synchronized boolean isIdleFor(Duration time) {
+        return System.nanoTime() - idleSince >= time.toNanos();
     }
 
     private static boolean works(Borrowed kept) {
@@ -98,12 +101,28 @@ final class Spare {
         isLent = false;
     }
 
-    /** Keeps a working connection from the pool, unless there is one that was just used. Closes the other one. */
+    /**
+     * Keeps a working connection from the pool if there is none yet, and closes it otherwise. A pool that looks for
+     * leaks reports each connection that is kept, so the old one stays as long as it works.
+     */
     void offer(Borrowed fresh) {
+        Borrowed checked = isIdleFor(CHECK_AFTER) ? take() : null;
+        if (checked != null) {
+            giveBack(checked);
+        }
+        keep(fresh, false);
+    }
+
+    /** Keeps a working connection from the pool in place of the old one, unless that is in use. Closes the other one. */
+    void exchangeFor(Borrowed fresh) {
+        keep(fresh, true);
+    }
+
+    private void keep(Borrowed fresh, boolean replaces) {
         Borrowed surplus = fresh;
         boolean isKept;
         synchronized (this) {
-            isKept = !isLent && (idle == null || !isRecent());
+            isKept = !isLent && (idle == null || replaces);
             if (isKept) {
                 surplus = idle;
                 idle = null;

@@ -72,7 +72,7 @@ final class SpareKeeper {
                     checked.giveBack();
                 }
             } else {
-                spare.offer(Borrowed.from(source));
+                spare.exchangeFor(Borrowed.from(source));
             }
         } catch (SQLException | RuntimeException e) { // pools throw both
             log.debug("The pool gave no spare connection; next attempt in {}", PAUSE, e);
