@@ -5,19 +5,15 @@ import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.BorrowedConnection;
-import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.StepHandles.Business;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
-import org.jdbi.v3.core.Handle;
-import org.jdbi.v3.core.Jdbi;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,26 +55,11 @@ import org.slf4j.LoggerFactory;
 final class Guard<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
-    /** The connection that this thread lends to business logic. */
-    private static final ThreadLocal<@Nullable Connection> LENT_HERE = new ThreadLocal<>();
-
     private final GuardTable table;
     private final TccParticipant<P> participant;
     private final PayloadReader<P> reader;
     private final Set<String> homes;
-
-    /** Opens handles on lent connections. All use the same Jdbi, because a new one would parse each statement again. */
-    private final Jdbi lender = ParsedSql.sharedWith(Jdbi.create(Guard::lentHere));
-
-    private static Connection lentHere() throws SQLException {
-        Connection lent = LENT_HERE.get();
-        if (lent == null) {
-            throw new SQLException(
-                    "The connection of a participant's operation can only be used on the operation's thread,"
-                            + " and not after its end");
-        }
-        return lent;
-    }
+    private final StepHandles handles = new StepHandles();
 
     /** @param homes the names of the logs that the participant can ask for outcomes; empty if it asks none */
     Guard(GuardTable table, TccParticipant<P> participant, PayloadReader<P> reader, Set<String> homes) {
@@ -217,20 +198,11 @@ final class Guard<P> {
     private void lend(Session session, BranchCall call, Business business) throws SQLException {
         BorrowedConnection lent =
                 BorrowedConnection.of(session.connection(), call.gid(), inDoubt -> table.doubt(session, call, inDoubt));
-        Connection outer = LENT_HERE.get(); // business logic can call another participant
-        LENT_HERE.set(lent.connection());
         try {
-            business.run(lender.open());
+            handles.run(session, lent.connection(), call, business);
         } finally {
-            LENT_HERE.set(outer);
             lent.takeBack();
         }
         lent.requireWhole();
-    }
-
-    /** The business logic of one operation. */
-    @FunctionalInterface
-    private interface Business {
-        void run(Handle lent) throws SQLException;
     }
 }
