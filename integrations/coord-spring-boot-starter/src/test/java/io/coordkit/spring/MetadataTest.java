@@ -28,6 +28,7 @@ class MetadataTest {
     void everySettingOfThePage_isAProperty() throws IOException {
         String page = Files.readString(Path.of("../../docs/settings.md"));
         assertThat(SHOWN.matcher(page).results().map((MatchResult shown) -> shown.group(1)))
+                .filteredOn(key -> !key.endsWith("schema")) // see SettingSource
                 .isNotEmpty()
                 .isSubsetOf(keys("coordkit", CoordkitProperties.class).toList());
     }
@@ -58,6 +59,10 @@ class MetadataTest {
         }
         assertThat(all)
                 .contains(
-                        "\"coordkit.locks.uri\"", "The store of the locks", "\"coordkit.ids\"", "\"coordkit.tcc.log\"");
+                        "\"coordkit.locks.uri\"",
+                        "The store of the locks",
+                        "\"coordkit.ids\"",
+                        "\"coordkit.tcc.log\"",
+                        "\"coordkit.schema\"");
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.testkit.server.Servers;
@@ -8,6 +9,10 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -47,12 +52,15 @@ class PropertyNamesTest {
     }
 
     @Test
-    void environmentVariables_setThem() {
+    void environmentVariables_setThem_andTheSchemas() throws SQLException {
+        String url = Servers.shared().h2().createDatabase("variables");
+        execute(url, "CREATE SCHEMA everything; CREATE SCHEMA logs");
         Map<String, Object> variables = Map.of(
-                "COORDKIT_IDS_ORDER_TYPE",
-                "segment",
-                "COORDKIT_IDS_ORDER_STORE",
-                Servers.shared().h2().createDatabase("variables"));
+                "COORDKIT_IDS_ORDER_TYPE", "segment",
+                "COORDKIT_IDS_ORDER_STORE", url,
+                "COORDKIT_SCHEMA", "everything",
+                "COORDKIT_TCC_LOG", url,
+                "COORDKIT_TCC_SCHEMA", "logs");
         runner.withInitializer(context -> context.getEnvironment()
                         .getPropertySources()
                         .replace(
@@ -61,5 +69,14 @@ class PropertyNamesTest {
                                         StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME, variables)))
                 .run(context ->
                         assertThat(context.getBean(IdGenerator.class).tag()).isEqualTo("order"));
+        assertThatNoException()
+                .isThrownBy(() -> execute(url, "SELECT 1 FROM everything.id_generator, logs.coordkit_txn_log"));
+    }
+
+    private static void execute(String url, String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
     }
 }

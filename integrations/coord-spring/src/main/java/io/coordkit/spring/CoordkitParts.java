@@ -61,7 +61,7 @@ final class CoordkitParts {
     /** @param bean the name of the bean that is created */
     private Coordkit open(String prefix, String bean) {
         Map<String, String> own = new TreeMap<>(settings);
-        own.keySet().removeIf(key -> !key.startsWith(prefix));
+        own.keySet().removeIf(key -> !key.startsWith(prefix) && !key.equals("coordkit.schema"));
         Map<String, Object> used = new HashMap<>();
         own.forEach((key, value) -> {
             if (value.startsWith(ApplicationClients.PREFIX)) {

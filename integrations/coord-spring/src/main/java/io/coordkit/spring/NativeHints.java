@@ -29,6 +29,11 @@ final class NativeHints implements RuntimeHintsRegistrar {
             "com.mysql.cj.jdbc.MysqlXADataSource",
             "org.postgresql.xa.PGXADataSource",
             "org.h2.jdbcx.JdbcDataSource",
+            "org.postgresql.PGConnection",
+            "com.zaxxer.hikari.HikariDataSource",
+            "com.zaxxer.hikari.pool.HikariPool",
+            "org.apache.tomcat.jdbc.pool.DataSource",
+            "org.apache.commons.dbcp2.BasicDataSource",
             "com.mysql.cj.jdbc.JdbcConnection",
             "com.mysql.cj.jdbc.JdbcPropertySetImpl",
             "com.mysql.cj.conf.BooleanProperty");

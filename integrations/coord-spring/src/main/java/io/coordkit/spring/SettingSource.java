@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -30,6 +31,7 @@ final class SettingSource {
     static Map<String, String> read(CoordkitProperties properties, ConfigurableEnvironment environment) {
         Map<String, String> settings = new TreeMap<>();
         flatten("coordkit", properties, settings);
+        addSchemas(environment, settings);
         Set<String> typed =
                 settings.keySet().stream().map(SettingSource::uniform).collect(Collectors.toSet());
         for (PropertySource<?> source : environment.getPropertySources()) {
@@ -42,6 +44,19 @@ final class SettingSource {
             }
         }
         return settings;
+    }
+
+    /**
+     * Adds the settings of schemas, for all parts together and for each part that is configured. They are missing in
+     * {@link CoordkitProperties}, because released records cannot grow.
+     */
+    private static void addSchemas(ConfigurableEnvironment environment, Map<String, String> settings) {
+        Stream.concat(Stream.of(PREFIX), settings.keySet().stream().map(key -> key.replaceFirst("[^.]*$", "")))
+                .distinct()
+                .flatMap(part -> Stream.of(part + "schema", part + "worker-schema"))
+                .filter(environment::containsProperty)
+                .toList()
+                .forEach(key -> settings.put(key, environment.getProperty(key, "")));
     }
 
     /** Spring treats names as equal if they differ only in case and hyphens. */

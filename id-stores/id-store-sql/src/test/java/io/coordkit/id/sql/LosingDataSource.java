@@ -36,7 +36,7 @@ final class LosingDataSource {
                 return wrap(Connection.class, connection, false);
             }
             if (result instanceof PreparedStatement statement) {
-                return wrap(PreparedStatement.class, statement, ((String) args[0]).startsWith("UPDATE"));
+                return wrap(PreparedStatement.class, statement, ((String) args[0]).contains("UPDATE "));
             }
             return result;
         });
