@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.testkit.sql.Surroundings;
 import io.coordkit.txn.Outcome;
@@ -27,8 +28,8 @@ record XaOnOneSchema(Surroundings surroundings) {
     @InSurroundings
     void branchAndOwnWrites_areCommittedWithTheDecision() throws InterruptedException {
         surroundings.execute("CREATE TABLE item (id VARCHAR(64))");
-        try (TxnLog log = surroundings.open(SqlTxnLog::using);
-                TwoPhase coordinator = coordinator(log).open()) {
+        try (TwoPhase coordinator =
+                surroundings.open(pool -> coordinator(SqlTxnLog.using(pool)).open())) {
             Outcome<String> outcome = coordinator
                     .begin("order-" + UUID.randomUUID())
                     .timeout(MAX_WAIT)
@@ -44,7 +45,7 @@ record XaOnOneSchema(Surroundings surroundings) {
     /** Coordinators and participants delete old rows at their start. */
     @InSurroundings
     void purges_deleteOnlyOldRows() {
-        try (TxnLog log = surroundings.open(SqlTxnLog::using)) {
+        try (TxnLog log = SqlTxnLog.using(new UrlDataSource(surroundings.jdbcUrl()))) {
             whileOpen(log, () -> {});
             long now = log.now().toEpochMilli();
             fill("coordkit_xa_outcome (gid, committed, reason, decided_ms)", "1, ''", now);
