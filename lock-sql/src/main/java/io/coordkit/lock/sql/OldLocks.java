@@ -22,13 +22,18 @@ final class OldLocks {
 
     private final SqlDatabase database;
     private final OldRows rows;
-    private final AtomicLong dueAt =
-            new AtomicLong(System.nanoTime() + FIRST.after(1).toNanos());
+    private final AtomicLong dueAt = new AtomicLong();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     OldLocks(SqlDatabase database, OldRows rows) {
         this.database = database;
         this.rows = rows;
+        dueIn(FIRST.after(1));
+    }
+
+    /** The first grant after this time starts the next search. */
+    void dueIn(Duration time) {
+        dueAt.set(System.nanoTime() + time.toNanos());
     }
 
     /** Begins to delete the rows if it is time for that. Does not wait. */

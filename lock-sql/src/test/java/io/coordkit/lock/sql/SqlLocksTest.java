@@ -1,10 +1,10 @@
 package io.coordkit.lock.sql;
 
+import static io.coordkit.lock.sql.TestDatabase.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
@@ -39,13 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 @CoordkitServers
 class SqlLocksTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
-
-    private static HikariDataSource pool(String url, int size) {
-        HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(url);
-        config.setMaximumPoolSize(size);
-        return new HikariDataSource(config);
-    }
 
     @Test
     void tokens_riseAfterReleases_andAfterAllRowsWereDeleted(PostgreSqlServer postgreSql, MariaDbServer mariaDb)

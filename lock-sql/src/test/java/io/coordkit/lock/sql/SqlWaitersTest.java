@@ -1,8 +1,11 @@
 package io.coordkit.lock.sql;
 
+import static io.coordkit.lock.sql.Requests.MAX_WAIT;
+import static io.coordkit.lock.sql.Requests.TTL;
+import static io.coordkit.lock.sql.Requests.answer;
+import static io.coordkit.lock.sql.TestDatabase.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -25,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,10 +39,6 @@ import org.junit.jupiter.api.Test;
 @CoordkitServers
 class SqlWaitersTest {
     private static final int CLIENTS = TestSize.of(25, 100);
-    /** Nothing renews the requests of these tests, so their TTL is longer than any test. */
-    private static final Duration TTL = Duration.ofMinutes(10);
-
-    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     /** After this time, polling has reached its longest interval. */
     private static final Duration LONG_WAIT = Waiters.LONGEST_POLL.multipliedBy(10);
 
@@ -49,18 +47,6 @@ class SqlWaitersTest {
     private static final int RELEASES = 5;
     /** The release, its notification, the next request, and those of three waiters that look at the lock. */
     private static final int QUERIES_PER_RELEASE = 6;
-
-    private static HikariDataSource pool(String url, int size) {
-        HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(url);
-        config.setMaximumPoolSize(size);
-        config.setMinimumIdle(1);
-        return new HikariDataSource(config);
-    }
-
-    private static <T> T answer(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-    }
 
     @Test
     void manyWaitingClients_costFewQueries(PostgreSqlServer postgreSql, MariaDbServer mariaDb) throws Exception {

@@ -1,5 +1,8 @@
 package io.coordkit.lock.sql;
 
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.config.Settings;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Tables;
@@ -7,11 +10,12 @@ import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.Sockets;
+import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
+import java.net.URI;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.function.Supplier;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -25,6 +29,23 @@ record TestDatabase(String url) {
         return new TestDatabase(server.createDatabase(LOCKS));
     }
 
+    /** New databases on PostgreSQL, MariaDB and H2, in this order. */
+    static List<TestDatabase> ofEachKind(String name) {
+        return List.of(
+                new TestDatabase(Servers.shared().postgreSql().createDatabase(name)),
+                new TestDatabase(Servers.shared().mariaDb().createDatabase(name)),
+                new TestDatabase("jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1"));
+    }
+
+    /** Opens a pool as an application would. */
+    static HikariDataSource pool(String url, int size) {
+        HikariConfig config = new HikariConfig();
+        config.setJdbcUrl(url);
+        config.setMaximumPoolSize(size);
+        config.setMinimumIdle(1);
+        return new HikariDataSource(config);
+    }
+
     /** Checks that no threads, held locks, waiters and connections are left after a test class. */
     static BaseLine baseLine(Supplier<SqlServer> server) {
         return BaseLine.ofThreads()
@@ -33,25 +54,45 @@ record TestDatabase(String url) {
     }
 
     LockBackend open() {
-        return new SqlLockBackend(SqlDatabase.connect(url, new Properties(), Optional.empty()));
+        return new SqlLockProvider().open(URI.create(url), Settings.NONE);
     }
 
     Jdbi sql() {
         return Jdbi.create(url);
     }
 
+    /** The URL for another account. */
+    String urlOf(String user, String password) {
+        return url.replaceFirst("user=[^&]*&(password=[^&]*&)?", "user=" + user + "&password=" + password + "&");
+    }
+
+    void execute(String statement, Object... arguments) {
+        sql().useHandle(handle -> handle.execute(statement, arguments));
+    }
+
+    /** @param rows a table, with or without a condition */
+    int count(String rows) {
+        return sql().withHandle(handle -> handle.select("SELECT COUNT(*) FROM " + rows)
+                .mapTo(Integer.class)
+                .one());
+    }
+
     /** Deletes the row of a lock. */
     void delete(String name) {
-        sql().useHandle(handle -> handle.execute("DELETE FROM coordkit_lock WHERE name = ?", SqlRequest.bytes(name)));
+        execute("DELETE FROM coordkit_lock WHERE name = ?", (Object) SqlRequest.bytes(name));
+    }
+
+    /** Reads a number from the row of a lock. */
+    long number(String expression, String name) {
+        return sql().withHandle(handle -> handle.select(
+                        "SELECT " + expression + " FROM coordkit_lock WHERE name = ?", (Object) SqlRequest.bytes(name))
+                .mapTo(Long.class)
+                .one());
     }
 
     /** The length of a lock's queue. Only for PostgreSQL. */
-    int waiters(String name) {
-        return sql().withHandle(handle -> handle.select(
-                        "SELECT cardinality(waiters) FROM coordkit_lock WHERE name = ?",
-                        (Object) SqlRequest.bytes(name))
-                .mapTo(Integer.class)
-                .one());
+    long waiters(String name) {
+        return number("cardinality(waiters)", name);
     }
 
     /** The names of locks that are held or, on PostgreSQL, waited for. */
