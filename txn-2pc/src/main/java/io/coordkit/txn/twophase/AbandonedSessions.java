@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * connection, because a statement still runs or the network is cut. Until the server notices, it keeps the connection's
  * row locks. One thread sends the commands, over other connections. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class AbandonedSessions implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AbandonedSessions.class);
     private static final int ATTEMPTS = 5;

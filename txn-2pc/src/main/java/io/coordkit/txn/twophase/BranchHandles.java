@@ -14,6 +14,7 @@ import org.jdbi.v3.core.transaction.TransactionHandler;
  * Jdbi on the connection of a branch. Its handles refuse {@code afterCommit} and {@code afterRollback}, because another
  * process may end the branch, and the action would then never run.
  */
+@SuppressWarnings("deprecation")
 final class BranchHandles extends DelegatingTransactionHandler {
     /** Jdbi's methods for actions are among this many callers of {@link #isInTransaction}. */
     private static final int CALLERS = 6;

@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * or rolled back here. If such a branch is still prepared long after its deadline, and its log has the same name as
  * ours, that log may be lost. A warning then reports the branch.
  */
+@SuppressWarnings("deprecation")
 final class InDoubtScan {
     private static final Logger log = LoggerFactory.getLogger(InDoubtScan.class);
     /** If a branch is still prepared so long after its deadline, no running process completes it. */

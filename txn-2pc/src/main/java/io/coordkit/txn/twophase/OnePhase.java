@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * database, not in the transaction log. So to find an outcome or to abort a transaction, all databases must be asked
  * before the log. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class OnePhase {
     private static final Logger log = LoggerFactory.getLogger(OnePhase.class);
 

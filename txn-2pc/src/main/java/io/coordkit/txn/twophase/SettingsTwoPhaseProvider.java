@@ -21,6 +21,7 @@ import javax.sql.XADataSource;
  * Opens a {@link TwoPhaseCoordinator} from the application's settings. The documentation of that class lists them. The
  * coordinator opens its transaction log itself, and closes it at the end.
  */
+@SuppressWarnings("deprecation")
 public final class SettingsTwoPhaseProvider implements TwoPhaseProvider {
     private static final String PREFIX = "coordkit.two-phase";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);

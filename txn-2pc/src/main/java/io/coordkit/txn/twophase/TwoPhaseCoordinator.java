@@ -58,6 +58,7 @@ import org.slf4j.LoggerFactory;
  * "Transaction Management in the R* Distributed Database Management System", 1986, for presumed abort; X/Open,
  * "Distributed Transaction Processing: The XA Specification", 1991.
  */
+@SuppressWarnings("deprecation")
 public final class TwoPhaseCoordinator extends CoordinatedService implements TwoPhase {
     private static final Logger log = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
     private static final Duration PURGE_EVERY = Duration.ofMinutes(10);

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * A two-phase commit that the application has begun but not run yet. Collects its options, then runs it. Not
  * thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class TwoPhaseRun implements TwoPhaseCall {
     private static final Logger log = LoggerFactory.getLogger(TwoPhaseRun.class);
 

@@ -54,6 +54,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <P> the type of the payload
  */
+@SuppressWarnings("deprecation")
 public final class XaParticipant<P> implements BranchEndpoint {
     private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     /**

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * A transaction with two-phase commit. The application uses it only inside the transaction's body. After the body has
  * returned, the transaction accepts no new branches. Not thread-safe, except for methods that say so.
  */
+@SuppressWarnings("deprecation")
 public final class XaTransaction implements TwoPhaseTransaction {
     private static final Logger log = LoggerFactory.getLogger(XaTransaction.class);
 

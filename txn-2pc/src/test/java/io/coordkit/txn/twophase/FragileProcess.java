@@ -41,6 +41,7 @@ import javax.transaction.xa.XAResource;
  * the answer. If the process itself dies, its connections are closed, and its later calls have no effect and no answer.
  * Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class FragileProcess {
     /** Methods that are called only if a database ends a branch by itself. They are no points. */
     private static final Set<String> NOT_USED =

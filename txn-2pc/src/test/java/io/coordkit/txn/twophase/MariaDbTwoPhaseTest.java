@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** On two MariaDB servers, each test with databases of its own. */
+@SuppressWarnings("deprecation")
 class MariaDbTwoPhaseTest extends TwoPhaseContract {
     /** The prefix of the gids that a dead coordinator has left. */
     private static final String LEFT = "left-";

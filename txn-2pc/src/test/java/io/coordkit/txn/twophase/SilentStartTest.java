@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * database work, and the branches in doubt are ended when the server answers again.
  */
 @Timeout(180)
+@SuppressWarnings("deprecation")
 class SilentStartTest {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);

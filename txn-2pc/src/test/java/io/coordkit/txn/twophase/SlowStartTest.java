@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A coordinator whose databases answer slowly when it starts keeps its lease, and claims each transaction once. */
 @Timeout(120)
+@SuppressWarnings("deprecation")
 class SlowStartTest {
     private static final Duration LEASE = Duration.ofMillis(500);
     private static final Duration SLOW = Duration.ofSeconds(2);

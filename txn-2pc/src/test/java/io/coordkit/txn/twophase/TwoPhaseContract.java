@@ -77,6 +77,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("contract")
 @ExtendWith(Conformance.class)
 @Timeout(120)
+@SuppressWarnings("deprecation")
 abstract class TwoPhaseContract {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration PATIENCE = SECOND.multipliedBy(20);

@@ -65,6 +65,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * by {@code plays} and {@code branchesOnKilledServers}.
  */
 @Timeout(600)
+@SuppressWarnings("deprecation")
 abstract class TwoPhaseCrashCases extends CrashCases {
     static final int MAX_BRANCHES = CrashDatabases.COUNT;
 

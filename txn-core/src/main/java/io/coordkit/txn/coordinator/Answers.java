@@ -4,7 +4,12 @@ import io.coordkit.txn.spi.BranchReply;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the answers of participants in words, for messages. */
+/**
+ * Internal: describes the answers of participants in words, for messages.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
+ */
+@Deprecated(since = "0.1.0")
 public final class Answers {
     private Answers() {}
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Makes single calls to participants. Each call ends after a limited time, even if the participant's endpoint does not
  * answer. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class BranchCaller {
     private final CoordinatorThreads threads;
     private final CoordObserver observer;

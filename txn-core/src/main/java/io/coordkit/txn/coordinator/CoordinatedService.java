@@ -11,10 +11,15 @@ import java.util.Optional;
 /**
  * The common part of the services for all kinds of transactions. It delegates to a {@link Coordinator}. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 public abstract class CoordinatedService implements TxnService {
     private final Coordinator coordinator;
 
-    /** @param coordinator is closed together with this service */
+    /**
+     * @param coordinator is closed together with this service
+     * @deprecated Internal: only Coordkit's own coordinators extend this class.
+     */
+    @Deprecated(since = "0.1.0")
     protected CoordinatedService(Coordinator coordinator) {
         this.coordinator = coordinator;
     }

@@ -28,10 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs transactions of every kind: asks the branches for their votes, decides, and carries out the decision. The
- * documentation of {@code TccCoordinator} and {@code TwoPhaseCoordinator} says what is promised. Created by a
+ * Internal: runs transactions of every kind. Asks the branches for their votes, decides, and carries out the decision.
+ * The documentation of {@code TccCoordinator} and {@code TwoPhaseCoordinator} says what is promised. Created by a
  * {@link CoordinatorBuilder}. Thread-safe.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class Coordinator implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Coordinator.class);
 

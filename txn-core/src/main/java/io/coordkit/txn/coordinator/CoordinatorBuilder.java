@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <B> the kind of builder
  */
+@SuppressWarnings("deprecation")
 public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofMillis(10);
     /**
@@ -58,7 +59,8 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private Duration retention = Duration.ofDays(7);
     private Runnable afterClose = () -> {};
 
-    /** A builder with the defaults. */
+    /** @deprecated Internal: only Coordkit's own builders extend this class. */
+    @Deprecated(since = "0.1.0")
     protected CoordinatorBuilder() {}
 
     /** This builder, with its own type. */

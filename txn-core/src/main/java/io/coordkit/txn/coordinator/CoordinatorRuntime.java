@@ -27,6 +27,7 @@ import java.util.function.DoubleSupplier;
  * @param random gives numbers from 0 (inclusive) to 1 (exclusive), for the random part of waits
  * @param afterClose closes what was opened together with the coordinator
  */
+@SuppressWarnings("deprecation")
 record CoordinatorRuntime(
         TxnLog log,
         String home,

@@ -22,9 +22,12 @@ import java.util.ServiceLoader;
 import javax.sql.DataSource;
 
 /**
- * Reads the settings that all kinds of coordinators have. {@code TccCoordinator} and {@code TwoPhaseCoordinator} list
- * them.
+ * Internal: reads the settings that all kinds of coordinators have. {@code TccCoordinator} and
+ * {@code TwoPhaseCoordinator} list them.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class CoordinatorSettings {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /**

@@ -16,10 +16,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * Asks a transaction log for outcomes. The caller is never blocked, even if the log's endpoint blocks, throws an
- * exception, or never answers. Each log has two threads, which end when there is nothing to ask. A question fails after
- * 30 s without an answer. Thread-safe.
+ * Internal: asks a transaction log for outcomes. The caller is never blocked, even if the log's endpoint blocks, throws
+ * an exception, or never answers. Each log has two threads, which end when there is nothing to ask. A question fails
+ * after 30 s without an answer. Thread-safe.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class DetachedInquiries implements InquiryEndpoint {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int THREADS = 2;

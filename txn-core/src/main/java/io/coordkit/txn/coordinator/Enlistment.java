@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the branches of a transaction while its body runs. Not thread-safe. */
+/**
+ * Internal: collects the branches of a transaction while its body runs. Not thread-safe.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
+ */
+@Deprecated(since = "0.1.0")
 public final class Enlistment {
     private final String gid;
     private final Set<String> participants;

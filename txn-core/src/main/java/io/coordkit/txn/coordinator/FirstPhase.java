@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>The deadline is measured by a monotonic clock. The transaction log has the same deadline by its own clock, and
  * writes no commit after it. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class FirstPhase {
     private static final Logger log = LoggerFactory.getLogger(FirstPhase.class);
 

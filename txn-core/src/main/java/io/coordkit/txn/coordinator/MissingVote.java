@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param details everything that is known about the missing vote, for the application's log
  */
+@SuppressWarnings("deprecation")
 record MissingVote(TxnBranch branch, Reason reason, String details) {
 
     /** Why the vote is missing, in words that the caller of the transaction may show to customers. */

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Giving up.</b> After a limited number of attempts, the transaction is marked for an operator. This happens at
  * once if a branch has already done the opposite of the decision. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class SecondPhase {
     private static final Logger log = LoggerFactory.getLogger(SecondPhase.class);
 

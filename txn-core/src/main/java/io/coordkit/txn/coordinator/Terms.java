@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The caller's options for one transaction. Immutable.
+ * Internal: the caller's options for one transaction. Immutable.
  *
  * @param timeout how long the transaction may stay undecided
  * @param patience the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
  * @param rounds the operations that all branches are asked to do before the decision, one after the other
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public record Terms(Duration timeout, Duration patience, List<Operation> rounds) {
     /** A timeout of 10 s, no wait after the decision, and one round of calls. */
     public static final Terms DEFAULTS = new Terms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));

@@ -23,6 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs transactions: asks the branches for their votes, decides, and starts the second phase. Thread-safe. */
+@SuppressWarnings("deprecation")
 final class Transactions {
     private static final Logger log = LoggerFactory.getLogger(Transactions.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);

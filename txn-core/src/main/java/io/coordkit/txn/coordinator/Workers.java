@@ -3,7 +3,13 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.internal.Threads;
 import java.util.concurrent.ThreadPoolExecutor;
 
-/** Creates thread pools with a limited number of daemon threads. A thread ends when it has had no work for 10 s. */
+/**
+ * Internal: creates thread pools with a limited number of daemon threads. A thread ends when it has had no work for 10
+ * s.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
+ */
+@Deprecated(since = "0.1.0")
 public final class Workers {
     private Workers() {}
 

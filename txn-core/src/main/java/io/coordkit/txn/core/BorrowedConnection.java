@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection with an open transaction, for code that must not end the transaction. The connection refuses
+ * Internal: a connection with an open transaction, for code that must not end the transaction. The connection refuses
  * {@code commit} and {@code rollback}. It also refuses statements that make the database commit the transaction first,
  * such as {@code TRUNCATE}. Refused statements never run. Calls that change nothing, such as
  * {@code setAutoCommit(false)}, are allowed. {@code unwrap} returns only wrappers: of JDBC's interfaces, and of
@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
  * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they refuse all calls, also
  * on other threads. So code that is still running cannot write into the next transaction on the connection. As
  * thread-safe as the original connection.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class BorrowedConnection {
     private static final Set<String> FORBIDDEN = Set.of("commit", "rollback", "setAutoCommit", "abort");
     /** The types of objects that use a connection. Subtypes come before their supertypes. */

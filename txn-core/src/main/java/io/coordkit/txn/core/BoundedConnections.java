@@ -6,10 +6,13 @@ import javax.sql.DataSource;
 import org.jdbi.v3.core.ConnectionFactory;
 
 /**
- * Opens connections that wait at most one minute for each answer of the database. MySQL's driver has no such limit by
- * default. If the network is cut, a thread would then wait until TCP gives up, for 15 minutes or more. If the data
- * source sets a limit itself, that limit applies. Thread-safe.
+ * Internal: opens connections that wait at most one minute for each answer of the database. MySQL's driver has no such
+ * limit by default. If the network is cut, a thread would then wait until TCP gives up, for 15 minutes or more. If the
+ * data source sets a limit itself, that limit applies. Thread-safe.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public record BoundedConnections(DataSource source) implements ConnectionFactory {
     /** The limit. The odd number distinguishes it from a limit of one minute that the data source may have set. */
     private static final int LIMIT_MILLIS = 60_007;

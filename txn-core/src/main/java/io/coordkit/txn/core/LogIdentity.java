@@ -15,11 +15,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /**
- * Distinguishes transaction logs that have the same name. Each log has a random id, its identity. The log stores it as
- * the reason of an abort, under a global transaction id that no transaction uses. This entry is written when the
- * identity is first needed. A log decides only once about each id. So all processes on the log get the same identity,
- * for as long as the log exists.
+ * Internal: distinguishes transaction logs that have the same name. Each log has a random id, its identity. The log
+ * stores it as the reason of an abort, under a global transaction id that no transaction uses. This entry is written
+ * when the identity is first needed. A log decides only once about each id. So all processes on the log get the same
+ * identity, for as long as the log exists.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class LogIdentity {
     private static final String GID = "coordkit:log-identity";
     /** The first words of the entry's reason, which explain the entry to people who list transactions. */

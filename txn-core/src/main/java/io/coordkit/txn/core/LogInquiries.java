@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * lease, the transaction is aborted. The abort is durable before the answer is given, so the coordinator cannot commit
  * any more. Questions about transactions of another log fail. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 public final class LogInquiries implements InquiryEndpoint {
     private static final String REASON =
             "its coordinator had lost its lease, or its deadline had passed, before the decision";
@@ -61,7 +62,9 @@ public final class LogInquiries implements InquiryEndpoint {
      * @param identity the log's identity, from {@link LogIdentity#of}
      * @param replaced the marks of lost logs that this log replaces, see {@link LogIdentity#marked}. Undecided
      *     transactions of the lost logs are aborted
+     * @deprecated Internal: coordinators call this. Applications use {@link #on(TxnLog)}.
      */
+    @Deprecated(since = "0.1.0")
     public static InquiryEndpoint on(TxnLog log, Executor threads, String identity, Set<String> replaced) {
         return new LogInquiries(log, threads, identity, replaced, () -> {});
     }

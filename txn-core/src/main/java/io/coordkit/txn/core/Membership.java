@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A coordinator's lease on its transaction log. While the lease lasts, other coordinators do not take over its
- * transactions. The lease is renewed after each third of its length.
+ * Internal: a coordinator's lease on its transaction log. While the lease lasts, other coordinators do not take over
+ * its transactions. The lease is renewed after each third of its length.
  *
  * <p>This class also tells the time by the log's clock, without a request to the log. It adds the monotonic time since
  * the log's last answer to the time in that answer. The result is at most one round trip behind the log's clock. So a
@@ -38,7 +38,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache
  * Consistency", 1989.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class Membership implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(Membership.class);
     private static final int RENEWALS_PER_LEASE = 3;

@@ -6,9 +6,12 @@ import org.jdbi.v3.core.statement.SqlParser;
 import org.jdbi.v3.core.statement.SqlStatements;
 
 /**
- * A shared cache of SQL statements that Jdbi has parsed. Without it, Jdbi would parse every statement again for each
- * borrowed connection. This took a third of a participant's processor time. Thread-safe.
+ * Internal: a shared cache of SQL statements that Jdbi has parsed. Without it, Jdbi would parse every statement again
+ * for each borrowed connection. This took a third of a participant's processor time. Thread-safe.
+ *
+ * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
+@Deprecated(since = "0.1.0")
 public final class ParsedSql {
     /** Keeps the latest 1,000 statements. */
     private static final SqlParser PARSER = new ColonPrefixSqlParser();

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class DetachedInquiriesTest {
     private static final Inquiry INQUIRY = new Inquiry("gid", "1", new TxnOrigin("home", "first/1", 1, Instant.EPOCH));
 

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation")
 class UnknownOutcomesTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe if the participant is. Sources: the sub-transaction barrier of DTM, which has one row for each
  * operation; the epochs of Lamport's Paxos, as a fence against a replaced coordinator.
  */
+@SuppressWarnings("deprecation")
 final class Guard<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <P> the type of the payload
  */
+@SuppressWarnings("deprecation")
 public final class GuardedParticipantBuilder<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final int MAX_QUEUE = 10_000;

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.ServiceLoader;
 
 /** Creates a coordinator and its log from settings. {@link TccCoordinator} lists the settings. */
+@SuppressWarnings("deprecation")
 public final class SettingsTccProvider implements TccProvider {
     /** Called by {@link ServiceLoader}. */
     public SettingsTccProvider() {}

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
  * Opens Jdbi's handles for the steps of a participant. Runs the actions of their {@code afterCommit} and
  * {@code afterRollback} when the step's transaction has ended. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class StepHandles {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 

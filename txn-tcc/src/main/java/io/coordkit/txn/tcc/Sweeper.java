@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Several processes can use the same table. Each inquiry is then made by only one of them. Thread-safe.
  */
+@SuppressWarnings("deprecation")
 final class Sweeper {
     private static final Logger logger = LoggerFactory.getLogger(Sweeper.class);
     private static final int BATCH = 100;

@@ -51,6 +51,7 @@ import io.coordkit.txn.coordinator.CoordinatorBuilder;
  * insert; Lampson and Sturgis, "Crash Recovery in a Distributed Data Storage System", 1979, for repeating idempotent
  * operations.
  */
+@SuppressWarnings("deprecation")
 public final class TccCoordinator extends CoordinatedService implements Tcc {
     /**
      * The transaction whose body runs on the current thread. Each coordinator has its own variable, because a

@@ -4,6 +4,7 @@ import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.coordinator.Enlistment;
 
 /** Lets the body of a transaction enlist branches. */
+@SuppressWarnings("deprecation")
 record TccEnlistment(Enlistment branches) implements TccTransaction {
     @Override
     public String gid() {

@@ -11,6 +11,7 @@ import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
 
 /** A transaction that has not run yet. */
+@SuppressWarnings("deprecation")
 final class TccRun implements TccCall {
     private final String gid;
     private final Coordinator coordinator;

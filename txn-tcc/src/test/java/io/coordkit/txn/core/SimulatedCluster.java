@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * One transaction with its log, its participant with a database, and coordinators that come and go. A scenario plays on
  * it. Then {@link #recover} starts a process in which nothing dies, and finishes the transaction.
  */
+@SuppressWarnings("deprecation")
 final class SimulatedCluster implements AutoCloseable {
     static final String GID = "gid";
     static final Duration LEASE = Duration.ofSeconds(2);

@@ -3,7 +3,7 @@ package io.coordkit.txn.core.internal.sql;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.txn.core.BorrowedConnection.Doubt;
+import io.coordkit.txn.core.BorrowedConnection;
 import io.coordkit.txn.core.internal.sql.TransactionRules.Effect;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the transaction. After statements that may end it, checks whether the transaction is still open. As thread-safe as
  * the connection.
  */
+@SuppressWarnings("deprecation")
 public final class CommitGuard {
     /** The SQL state of an attempt to end a transaction where that is not allowed. */
     public static final String INVALID_END = "2D000";
@@ -28,13 +29,13 @@ public final class CommitGuard {
 
     private final Connection session;
     private final String gid;
-    private final Doubt doubt;
+    private final BorrowedConnection.Doubt doubt;
     private volatile @Nullable Statements statements;
     private volatile @Nullable SQLTransactionRollbackException end;
     /** The last failure of a statement that the database has tried to run. */
     private volatile @Nullable SQLException failure;
 
-    public CommitGuard(Connection session, String gid, Doubt doubt) {
+    public CommitGuard(Connection session, String gid, BorrowedConnection.Doubt doubt) {
         this.session = session;
         this.gid = gid;
         this.doubt = doubt;

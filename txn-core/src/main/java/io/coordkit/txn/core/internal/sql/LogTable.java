@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
  * Runs the SQL statements on the transaction log's table of decisions. Each write is a single statement, so it takes
  * one round trip and one commit. Its WHERE clause and the primary key make it atomic.
  */
+@SuppressWarnings("deprecation")
 public final class LogTable {
     public static final String NAME = "coordkit_txn_log";
 
