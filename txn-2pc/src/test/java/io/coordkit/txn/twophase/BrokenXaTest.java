@@ -187,6 +187,11 @@ class BrokenXaTest {
                 if (isKeptOpen(method)) {
                     return null;
                 }
+                boolean lists = method.getName().equals("prepareStatement")
+                        && arguments[0].toString().contains("IN_DOUBT");
+                if (lists && fault == Fault.LISTS_NOTHING) {
+                    return session.prepareStatement(arguments[0] + " AND 1 = 0");
+                }
                 Object answer = invoke(session, method, arguments);
                 return answer instanceof Statement statement && method.getName().equals("createStatement")
                         ? statement(statement)
@@ -196,16 +201,9 @@ class BrokenXaTest {
 
         private Statement statement(Statement statement) {
             return proxy(Statement.class, statement, (method, arguments) -> {
-                boolean lists = method.getName().equals("executeQuery")
-                        && arguments[0].toString().contains("IN_DOUBT");
                 boolean commits = method.getName().equals("execute")
                         && arguments[0].toString().startsWith("COMMIT TRANSACTION");
-                if (commits && fault == Fault.COMMITS_NOTHING) {
-                    return false;
-                }
-                return lists && fault == Fault.LISTS_NOTHING
-                        ? statement.executeQuery(arguments[0] + " AND 1 = 0")
-                        : invoke(statement, method, arguments);
+                return commits && fault == Fault.COMMITS_NOTHING ? false : invoke(statement, method, arguments);
             });
         }
 
