@@ -108,7 +108,6 @@ public abstract class RangeAllocatorContract {
     }
 
     @Test
-    @InSurroundings
     final void I13_rangesAreNotAllocatedAgainAfterClose() {
         List<IdRange> ranges = new ArrayList<>();
         for (int i = 0; i < ALLOCATORS; i++) {

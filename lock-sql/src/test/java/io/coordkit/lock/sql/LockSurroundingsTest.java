@@ -1,15 +1,23 @@
 package io.coordkit.lock.sql;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.lock.LockBackendContract;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
+import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.testkit.sql.Surroundings;
 import io.coordkit.testkit.sql.SurroundingsContract;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** Locks on the application's own pool, schema and account. */
 class LockSurroundingsTest {
@@ -22,6 +30,7 @@ class LockSurroundingsTest {
     }
 
     @Nested
+    @Tag("variant")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {
@@ -37,11 +46,10 @@ class LockSurroundingsTest {
 
         @Override
         protected List<Object> tests(Surroundings surroundings) {
-            return List.of(new LockBackendContract() {
+            LockBackendContract rules = new LockBackendContract() {
                 @Override
                 protected LockBackend openBackend() {
-                    return surroundings.open(
-                            pool -> new SqlLockBackend(SqlDatabase.open(pool, Optional.empty(), () -> {})));
+                    return new SqlLockBackend(surroundings.open(LockSurroundingsTest::open));
                 }
 
                 /** The table has no other locks. */
@@ -49,7 +57,34 @@ class LockSurroundingsTest {
                 protected void loseFromStore(String name) {
                     surroundings.execute("DELETE FROM coordkit_lock");
                 }
-            });
+            };
+            return List.of(rules, new Purge(surroundings));
         }
+    }
+
+    /** A client deletes the rows of locks that were not used for a day. */
+    record Purge(Surroundings surroundings) {
+        private static final int EACH = 20;
+
+        @InSurroundings
+        void deletesOldRows_andKeepsHeldLocks() throws Exception {
+            try (SqlDatabase database = surroundings.open(LockSurroundingsTest::open)) {
+                surroundings.execute(IntStream.range(0, EACH)
+                        .mapToObj(i ->
+                                "('old-%s', '', 1, 0), ('held-%s', 'other', 1, %s)".formatted(i, i, Long.MAX_VALUE))
+                        .collect(Collectors.joining(
+                                ", ", "INSERT INTO coordkit_lock (name, holder, last_grant, expires_at) VALUES ", "")));
+                database.oldLocks()
+                        .deleteIfDue(System.nanoTime() + TimeUnit.HOURS.toNanos(1))
+                        .get(1, TimeUnit.MINUTES);
+            }
+            assertThat(surroundings.query("SELECT holder FROM coordkit_lock"))
+                    .hasSize(EACH)
+                    .containsOnly("other");
+        }
+    }
+
+    private static SqlDatabase open(DataSource pool) {
+        return SqlDatabase.open(pool, Optional.empty(), () -> {});
     }
 }

@@ -26,7 +26,7 @@ class XaSurroundingsTest {
     }
 
     @Nested
-    @Tag("conformance")
+    @Tag("variant")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {

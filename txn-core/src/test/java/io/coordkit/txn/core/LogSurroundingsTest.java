@@ -3,8 +3,6 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import javax.sql.DataSource;
-import java.time.Duration;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
@@ -20,9 +18,12 @@ import io.coordkit.txn.spi.TxnProposal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The transaction log on the application's own pool, schema and account. */
 class LogSurroundingsTest {
@@ -35,6 +36,7 @@ class LogSurroundingsTest {
     }
 
     @Nested
+    @Tag("variant")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {

@@ -12,6 +12,7 @@ import io.coordkit.testkit.sql.SurroundingsContract;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** Ranges and worker leases on the application's own pool, schema and account. */
 class IdSurroundingsTest {
@@ -24,6 +25,7 @@ class IdSurroundingsTest {
     }
 
     @Nested
+    @Tag("variant")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {
