@@ -133,8 +133,8 @@ public interface Dialect {
     String skipLocked();
 
     /**
-     * The end of a query that returns only when its rows would survive a failover. Empty if the database never shows
-     * rows earlier.
+     * Follows the condition of a query, which then ends only when the matching rows would survive a failover. Its result
+     * has no meaning. Empty if the database never shows rows earlier.
      */
     String onceReplicated();
 

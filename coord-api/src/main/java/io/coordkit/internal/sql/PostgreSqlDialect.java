@@ -132,10 +132,14 @@ enum PostgreSqlDialect implements Dialect {
         }
     }
 
+    /** A write to a foreign table takes no transaction id, but a lock. */
     private boolean hasWrittenNothing(Connection connection) {
         try {
             return new Statements(connection, this)
-                    .one(row -> row.getBoolean(1), "SELECT pg_current_xact_id_if_assigned() IS NULL");
+                    .one(
+                            row -> row.getBoolean(1),
+                            "SELECT pg_current_xact_id_if_assigned() IS NULL AND NOT EXISTS (SELECT 1 FROM pg_locks WHERE"
+                                    + " pid = pg_backend_pid() AND locktype = 'relation' AND mode <> 'AccessShareLock')");
         } catch (SQLException e) {
             return false; // a statement of the transaction has failed
         }
@@ -225,11 +229,11 @@ enum PostgreSqlDialect implements Dialect {
 
     /**
      * A cancelled commit can be seen before the standby has it. A row lock is a write, so the query's own commit waits
-     * for the standby. This weakest lock does not conflict with updates.
+     * for the standby. This weakest lock does not conflict with updates, and is only taken if there are such standbys.
      */
     @Override
     public String onceReplicated() {
-        return " FOR KEY SHARE";
+        return " AND current_setting('synchronous_standby_names') <> '' FOR KEY SHARE";
     }
 
     @Override

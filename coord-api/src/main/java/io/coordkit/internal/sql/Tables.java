@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 
 /**
  * Finds, creates and checks the tables of one client. The schemas in which it looks are fixed at the client's start. So
@@ -59,6 +60,12 @@ public final class Tables {
                     + " Create the schema and grant the account its use, or correct the setting schema");
         }
         return alike.get(0);
+    }
+
+    /** Returns these tables without those in later schemas of the search path, except in the schema of this table. */
+    public Tables firstOrBeside(Table table) {
+        return new Tables(
+                dialect, Stream.of(schemas.get(0), table.schema()).distinct().toList(), isChosen);
     }
 
     /** Returns the table of that name, or the place where it would be created. */

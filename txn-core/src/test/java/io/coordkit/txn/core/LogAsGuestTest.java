@@ -153,7 +153,7 @@ class LogAsGuestTest {
     void decisionThatNoStandbyHas_isToldToNobody() {
         try (PostgreSqlServer server = PostgreSqlServer.start()) {
             String url = server.createDatabase(name);
-            SqlTxnLog.using(new UrlDataSource(url)).close(); // creates the tables without the short limit
+            TxnLog patient = SqlTxnLog.using(new UrlDataSource(url));
             TxnLog log = SqlTxnLog.using(new UrlDataSource(url + "&socketTimeout=2"));
             standby(url, "absent");
 
@@ -164,6 +164,13 @@ class LogAsGuestTest {
                     () -> !log.unfinished(1).isEmpty());
             assertThatThrownBy(() -> log.resolve(proposal("g", Decision.abort("asked"))))
                     .isInstanceOf(TxnException.class);
+
+            Jdbi.create(url).useTransaction(repeatedDecision -> {
+                repeatedDecision.execute("SELECT 1 FROM coordkit_txn_log FOR UPDATE");
+                assertThat(patient.resolve(proposal("g", Decision.abort("asked"))))
+                        .isEmpty();
+                repeatedDecision.rollback();
+            });
 
             standby(url, "");
             assertThat(log.status("g")).map(TxnStatus::state).hasValue(TxnState.COMMITTING);

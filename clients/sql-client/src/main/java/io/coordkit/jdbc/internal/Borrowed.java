@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  * @param networkTimeout the connection's own limit for an answer, in milliseconds
  */
 record Borrowed(Connection connection, @Nullable Spare spare, int networkTimeout) {
+    private static final int CHECK_SECONDS = 2;
     private static final Logger log = LoggerFactory.getLogger(Borrowed.class);
 
     /** Takes a connection from a data source. The first call on it makes a lazy proxy choose its target now. */
@@ -29,6 +30,15 @@ record Borrowed(Connection connection, @Nullable Spare spare, int networkTimeout
 
     Borrowed of(Spare home) {
         return new Borrowed(connection, home, networkTimeout);
+    }
+
+    /** Asks the server. */
+    boolean works() {
+        try {
+            return connection.isValid(CHECK_SECONDS);
+        } catch (SQLException e) {
+            return false;
+        }
     }
 
     /** Gives back a connection that still works. */

@@ -25,6 +25,9 @@ final class Connections {
     private static final int BORROWERS = 32;
     private static final Duration IDLE = Duration.ofSeconds(1);
 
+    /** After this time without a connection from the pool, the spare one is used too. */
+    private static final Duration POOL_FIRST = Duration.ofMillis(10);
+
     /** An interrupted thread still waits this long, so that it can finish its work, such as a last write. */
     private static final Duration DESPITE_INTERRUPT = Duration.ofSeconds(1);
 
@@ -65,11 +68,12 @@ final class Connections {
     /**
      * Borrows a connection, and prepares it.
      *
-     * @param spare used if it is free before the pool has a connection; null to wait only for the pool
+     * @param spare used if the pool has no connection at once; null to wait only for the pool
+     * @param spareFirst whether a free spare connection is used without asking the pool
      * @throws NoConnectionException if the data source gives none
      */
-    Session open(@Nullable Spare spare, Limits limits) throws SQLException {
-        Borrowed borrowed = borrow(spare);
+    Session open(@Nullable Spare spare, boolean spareFirst, Limits limits) throws SQLException {
+        Borrowed borrowed = borrow(spare, spareFirst);
         ConnectionState state = new ConnectionState(borrowed, limits);
         try {
             boolean isFirst = dialect == null;
@@ -96,25 +100,36 @@ final class Connections {
         return known;
     }
 
-    private Borrowed borrow(@Nullable Spare spare) throws SQLException {
-        Borrowed free = spare == null ? null : spare.take();
+    private Borrowed borrow(@Nullable Spare spare, boolean spareFirst) throws SQLException {
+        Borrowed free = spare != null && spareFirst ? spare.take() : null;
         if (free != null) {
             return free;
         }
-        if (spare == null && (source instanceof OwnSource || threads.ownsCurrentThread())) {
+        // A thread that waits inside the pool cannot take the spare connection.
+        boolean mayWaitInPool = spare == null || pool.filter(KnownPool::hasIdle).isPresent();
+        if (source instanceof OwnSource || (threads.ownsCurrentThread() && mayWaitInPool && !spareFirst)) {
             return fromSource();
         }
         CompletableFuture<Borrowed> first = new CompletableFuture<>();
-        if (spare != null) {
-            spare.lendTo(first);
-        }
         Runnable borrower = () -> borrowFor(first);
         borrowers.execute(borrower);
         try {
+            if (spare != null && (spareFirst || !isDoneSoon(first))) {
+                spare.lendTo(first);
+            }
             return await(first);
         } finally {
             borrowers.remove(borrower);
         }
+    }
+
+    private static boolean isDoneSoon(CompletableFuture<Borrowed> first) {
+        try {
+            Uninterruptibly.get(first, POOL_FIRST);
+        } catch (ExecutionException | TimeoutException e) {
+            // The caller reads the future again.
+        }
+        return first.isDone();
     }
 
     private Borrowed fromSource() throws NoConnectionException {

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.DriverTypes;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,10 +19,14 @@ final class KnownPool {
     private static final Logger log = LoggerFactory.getLogger(KnownPool.class);
 
     /**
-     * @param load the method that returns the object with the method {@code active}; empty if the pool has that itself
-     * @param noticesAborts whether the pool removes a connection that comes back closed
+     * The names of a pool's class and methods.
+     *
+     * @param load returns the object with the methods {@code active} and {@code idle}; empty if the pool has them
+     * @param closed returns true, or throws, once the pool is closed
+     * @param noticesAborts whether all versions of the pool remove a connection that comes back closed
      */
-    private record Kind(String type, String size, String load, String active, boolean noticesAborts) {}
+    private record Kind(
+            String type, String size, String load, String active, String idle, String closed, boolean noticesAborts) {}
 
     private static final List<Kind> KINDS = List.of(
             new Kind(
@@ -29,15 +34,32 @@ final class KnownPool {
                     "getMaximumPoolSize",
                     "getHikariPoolMXBean",
                     "getActiveConnections",
+                    "getIdleConnections",
+                    "isClosed",
                     true),
-            new Kind("org.apache.tomcat.jdbc.pool.DataSource", "getMaxActive", "", "getActive", false),
-            new Kind("org.apache.commons.dbcp2.BasicDataSource", "getMaxTotal", "", "getNumActive", true));
+            new Kind(
+                    "org.apache.tomcat.jdbc.pool.DataSource",
+                    "getMaxActive",
+                    "",
+                    "getActive",
+                    "getIdle",
+                    "createPool",
+                    false),
+            new Kind(
+                    "org.apache.commons.dbcp2.BasicDataSource",
+                    "getMaxTotal",
+                    "",
+                    "getNumActive",
+                    "getNumIdle",
+                    "isClosed",
+                    true));
 
     private final Kind kind;
     private final DriverTypes.Unwrapped pool;
     private final Method size;
     private final Object load;
     private final Method active;
+    private final Method idle;
 
     private KnownPool(Kind kind, DriverTypes.Unwrapped pool) throws ReflectiveOperationException {
         this.kind = kind;
@@ -45,6 +67,7 @@ final class KnownPool {
         this.size = pool.type().getMethod(kind.size());
         this.load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
         this.active = load.getClass().getMethod(kind.active());
+        this.idle = load.getClass().getMethod(kind.idle());
     }
 
     /** Returns the pool that the data source is or wraps. Call this after the pool has lent its first connection. */
@@ -98,11 +121,16 @@ final class KnownPool {
         }
     }
 
+    /** Whether a borrower would get a connection at once. */
+    boolean hasIdle() {
+        return number(idle, load) > 0;
+    }
+
     boolean isClosed() {
         try {
-            return Boolean.TRUE.equals(pool.call("isClosed"));
+            return Boolean.TRUE.equals(pool.call(kind.closed()));
         } catch (ReflectiveOperationException e) {
-            return false; // Tomcat's pool does not tell
+            return e instanceof InvocationTargetException;
         }
     }
 

@@ -118,8 +118,8 @@ public final class Lane {
     private Session open() throws SQLException {
         Reserved mine = reserved.get();
         // The pool may be exhausted a moment later, and a renewal must not wait for it then.
-        boolean needsSpare = use == Use.RENEWALS || isPoolExhausted();
-        Session session = connections.open(mine != null && needsSpare ? mine.spare() : null, limits);
+        boolean spareFirst = use == Use.RENEWALS || isPoolExhausted();
+        Session session = connections.open(mine == null ? null : mine.spare(), spareFirst, limits);
         keep(session);
         return session;
     }
@@ -129,7 +129,7 @@ public final class Lane {
      * reports failures to {@link Session#failed}, and closes the session.
      */
     public Session hold() throws SQLException {
-        Session session = connections.open(null, limits);
+        Session session = connections.open(null, false, limits);
         try {
             session.requireMode();
             return session;

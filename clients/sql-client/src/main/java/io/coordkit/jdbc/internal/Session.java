@@ -141,10 +141,13 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         health = Health.BROKEN;
     }
 
-    /** Learns from a failure whether the connection can be used again. {@link SqlClient} calls this for its work. */
+    /**
+     * Learns from a failure whether the connection can be used again. A step may also have lost another connection.
+     * {@link SqlClient} calls this for its work.
+     */
     public void failed(Exception failure) {
         Failure kind = Failure.of(failure);
-        if (kind == Failure.LOST_CONNECTION) {
+        if (kind == Failure.LOST_CONNECTION && !borrowed.works()) {
             health = Health.BROKEN;
         } else if (kind == Failure.READ_ONLY && health == Health.GOOD) {
             health = Health.READ_ONLY;

@@ -1,6 +1,5 @@
 package io.coordkit.jdbc.internal;
 
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -17,8 +16,6 @@ final class Spare {
 
     /** When another connection is offered, one that was not used for longer is checked. */
     private static final Duration CHECK_AFTER = Duration.ofMinutes(1);
-
-    private static final int CHECK_SECONDS = 2;
 
     // All guarded by this. No I/O happens under the monitor.
     private final Queue<CompletableFuture<Borrowed>> waiting = new ArrayDeque<>();
@@ -38,7 +35,7 @@ final class Spare {
             isLent |= taken != null;
             isTrusted = !isIdleFor(TRUSTED);
         }
-        if (taken == null || isTrusted || works(taken)) {
+        if (taken == null || isTrusted || taken.works()) {
             return taken;
         }
         taken.discard();
@@ -47,14 +44,6 @@ final class Spare {
 
     private synchronized boolean isIdleFor(Duration time) {
         return System.nanoTime() - idleSince >= time.toNanos();
-    }
-
-    private static boolean works(Borrowed kept) {
-        try {
-            return kept.connection().isValid(CHECK_SECONDS);
-        } catch (SQLException e) {
-            return false;
-        }
     }
 
     /** Completes the future with the connection when it is free, unless the future is complete by then. */

@@ -70,6 +70,22 @@ class ConnectionStateTest {
         }
     }
 
+    @Test
+    void lostConnectionOfAnotherDatabase_leavesThisOneInUse() throws SQLException {
+        try (HikariDataSource pool = TestDatabase.of(Kind.POSTGRESQL).hikari(1)) {
+            Lane lane = lane(pool);
+            Lane.Work<Integer> process = sql -> sql.one(row -> row.getInt(1), "SELECT pg_backend_pid()");
+            int before = lane.once(process);
+
+            assertThatThrownBy(() -> lane.once(session -> {
+                        throw new SQLException("the other database is down", "08001");
+                    }))
+                    .hasMessage("the other database is down");
+
+            assertThat(lane.once(process)).isEqualTo(before);
+        }
+    }
+
     /** HikariCP sets the schema in a transaction that it leaves open. */
     @Test
     void schemaOfAPoolWithoutAutoCommit_staysOnTheConnection() throws SQLException {

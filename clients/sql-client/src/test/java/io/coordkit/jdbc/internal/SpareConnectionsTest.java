@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import io.coordkit.testkit.Patiently;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
@@ -86,6 +88,40 @@ class SpareConnectionsTest {
         assertWritesArrive(lane, 50);
 
         assertThat(database.number("SELECT n FROM t")).isEqualTo(50);
+    }
+
+    @Test
+    void poolThatCallersEmptyAtTheLastMoment_stillServesTheCall() throws Exception {
+        AtomicBoolean burst = new AtomicBoolean();
+        HikariDataSource pool = closeLater(new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (Thread.currentThread().getName().startsWith("coordkit-sql-borrow") && burst.getAndSet(false)) {
+                    for (int i = 0; i < 4; i++) {
+                        super.getConnection(); // closed with the pool
+                    }
+                }
+                return super.getConnection();
+            }
+        });
+        pool.setJdbcUrl(TestDatabase.of(Kind.H2).url());
+        pool.setMaximumPoolSize(5);
+        Lane lane = reserved(pool, Lane.Use.STATEMENTS);
+
+        burst.set(true);
+
+        assertWritesArrive(lane, 1);
+    }
+
+    @Test
+    void closedPool_endsTheKeeper_alsoWithoutARelease() throws SQLException {
+        var pool = TestDatabase.of(Kind.H2).tomcat(8);
+        Lane lane = reserved(pool, Lane.Use.STATEMENTS);
+        assertThat(lane.isIndependent()).isTrue();
+
+        pool.close();
+
+        Patiently.await("the spare is gone", Duration.ofSeconds(20), () -> !lane.isIndependent());
     }
 
     @Test

@@ -44,7 +44,8 @@ final class TicketTables implements RangeTable {
             Table tags = create
                     ? tables.ensure(session, TAGS, TicketTables.class)
                     : tables.check(session, TAGS, TicketTables.class);
-            TicketTables opened = new TicketTables(tables, tags, newStep);
+            // A table with the same number in another schema belongs to another list of tags.
+            TicketTables opened = new TicketTables(tables.firstOrBeside(tags), tags, newStep);
             opened.find(session, ""); // fails without the right to read
             return opened;
         };

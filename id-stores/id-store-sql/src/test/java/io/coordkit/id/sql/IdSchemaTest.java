@@ -93,6 +93,16 @@ class IdSchemaTest {
     }
 
     @Test
+    void ticketTablesOfAnotherInstallationOnTheSearchPath_areNotUsed() {
+        SqlRangeOptions options = SqlRangeOptions.DEFAULTS.withTable(SqlRangeTable.AUTO_INCREMENT);
+        admin("CREATE SCHEMA ours");
+        RangeAllocator ours = SqlRangeAllocator.using(new UrlDataSource(url + "&currentSchema=ours,public"), options);
+        SqlRangeAllocator.using(new UrlDataSource(url), options).allocate("theirs");
+
+        assertThat(ours.allocate("order").from()).isEqualTo(1);
+    }
+
+    @Test
     void missingSchema_isNamed() {
         assertThatThrownBy(() -> RangeAllocators.open(url, new Settings("", Map.of("schema", "nowhere"))))
                 .isInstanceOf(ConfigurationException.class)

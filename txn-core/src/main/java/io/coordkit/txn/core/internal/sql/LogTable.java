@@ -208,11 +208,11 @@ public final class LogTable {
         return "SELECT " + columns + " FROM " + table + " WHERE gid = ?";
     }
 
-    public Optional<TxnRecord> find(Statements sql, String gid) throws SQLException {
+    public Optional<TxnRecord> find(Session sql, String gid) throws SQLException {
         return replicated(sql, gid, sql.first(LogRow::record, select(LogRow.RECORD), gid), TxnRecord::state);
     }
 
-    public Optional<TxnStatus> status(Statements sql, String gid) throws SQLException {
+    public Optional<TxnStatus> status(Session sql, String gid) throws SQLException {
         return replicated(sql, gid, sql.first(LogRow::status, select(LogRow.STATUS), gid), TxnStatus::state);
     }
 
@@ -220,11 +220,11 @@ public final class LogTable {
      * Returns a decision only when it would survive a failover. Its own commit may have been cancelled while it waited
      * for a standby. Nobody has to wait for a finished transaction, because its decision was confirmed before.
      */
-    private <T> Optional<T> replicated(Statements sql, String gid, Optional<T> found, Function<T, TxnState> state)
+    private <T> Optional<T> replicated(Session sql, String gid, Optional<T> found, Function<T, TxnState> state)
             throws SQLException {
         if (!dialect.onceReplicated().isEmpty()
                 && found.map(state).filter(each -> !each.isFinished()).isPresent()) {
-            sql.list(row -> true, select("1") + dialect.onceReplicated() + dialect.skipLocked(), gid);
+            sql.waitingAtMost(SHORT_WAIT, () -> sql.list(row -> true, select("1") + dialect.onceReplicated(), gid));
         }
         return found;
     }
