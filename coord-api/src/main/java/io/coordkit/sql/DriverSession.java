@@ -12,7 +12,7 @@ import java.sql.SQLException;
 public final class DriverSession {
     private DriverSession() {}
 
-    /** @throws io.coordkit.ConfigurationException if the driver may replace the session */
+    /** Throws a {@link io.coordkit.ConfigurationException} if the driver may replace the session. */
     public static void requireLasting(Connection connection, String database) throws SQLException {
         io.coordkit.internal.sql.DriverSession.requireLasting(connection, database);
     }
