@@ -87,6 +87,13 @@ public final class Threads {
         return new WorkerPool(threads, queue, factory(name));
     }
 
+    /** Returns a pool for background tasks. It accepts every task, and drops tasks after its shutdown. */
+    public ThreadPoolExecutor chores(String name, int threads) {
+        ThreadPoolExecutor pool = pool(name, threads);
+        pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        return pool;
+    }
+
     /** Whether this object has created the current thread. */
     public boolean ownsCurrentThread() {
         return Thread.currentThread() instanceof Child child && child.owner == this;

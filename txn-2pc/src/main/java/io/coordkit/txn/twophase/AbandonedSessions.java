@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.coordinator.Workers;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * connection, because a statement still runs or the network is cut. Until the server notices, it keeps the connection's
  * row locks. One thread sends the commands, over other connections. Thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class AbandonedSessions implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AbandonedSessions.class);
     private static final int ATTEMPTS = 5;
@@ -34,7 +33,7 @@ final class AbandonedSessions implements AutoCloseable {
     AbandonedSessions(String database, ControlConnections connections) {
         this.database = database;
         this.connections = connections;
-        this.thread = Workers.forChores("coordkit-xa-abandoned-" + database, 1);
+        this.thread = Threads.ofOpener().chores("coordkit-xa-abandoned-" + database, 1);
     }
 
     /** Makes the server end a connection that this process has closed, or is about to close. Does not wait for that. */

@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.InDoubt;
-import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
  * or rolled back here. If such a branch is still prepared long after its deadline, and its log has the same name as
  * ours, that log may be lost. A warning then reports the branch.
  */
-@SuppressWarnings("deprecation")
 final class InDoubtScan {
     private static final Logger log = LoggerFactory.getLogger(InDoubtScan.class);
     /** If a branch is still prepared so long after its deadline, no running process completes it. */
@@ -80,7 +79,7 @@ final class InDoubtScan {
         this.threads = threads;
         this.pause = pause;
         this.warnings = new RepeatedWarnings(scheduler);
-        this.settling = Workers.forChores("coordkit-xa-in-doubt-" + database.name(), SETTLED_AT_ONCE);
+        this.settling = Threads.ofOpener().chores("coordkit-xa-in-doubt-" + database.name(), SETTLED_AT_ONCE);
     }
 
     /** Starts the first scan at once. */

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Threads;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.InDoubt;
@@ -11,7 +12,6 @@ import io.coordkit.txn.coordinator.CoordinatedService;
 import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
 import io.coordkit.txn.coordinator.DetachedInquiries;
-import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
@@ -279,7 +279,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                     return opened;
                 });
                 SystemScheduler scheduler = new SystemScheduler("coordkit-2pc-timer");
-                ThreadPoolExecutor threads = Workers.forChores("coordkit-2pc-scan", opened.size() + 1);
+                ThreadPoolExecutor threads = Threads.ofOpener().chores("coordkit-2pc-scan", opened.size() + 1);
                 Map<String, InquiryEndpoint> homes =
                         DetachedInquiries.of(Map.of(home(), coordinator.inquiries()), scheduler);
                 List<InDoubtScan> scans = opened.values().stream()

@@ -3,13 +3,13 @@ package io.coordkit.txn.twophase;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.Threads;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.InDoubt;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.DetachedInquiries;
-import io.coordkit.txn.coordinator.Workers;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -104,7 +104,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
         this.guard = XaGuard.open(database);
         this.retention = parts.retention;
         this.scheduler = new SystemScheduler("coordkit-xa-participant-timer");
-        this.threads = Workers.forChores("coordkit-xa-participant", CHORES);
+        this.threads = Threads.ofOpener().chores("coordkit-xa-participant", CHORES);
         Map<String, InquiryEndpoint> asked = DetachedInquiries.of(parts.homes, scheduler);
         this.threePhase = parts.alone == null || parts.readOnly
                 ? null

@@ -52,9 +52,9 @@ final class FragileProcess {
     private static final Set<String> OF_ADMINISTRATION = Set.of(
             "close", "list", "needAttention", "retry", "finishByHand", "purge", "find", "unfinished", "status", "now");
 
-    /** A statement on one of Coordkit's tables. */
+    /** A statement on one of Coordkit's tables, which are named with their schema. */
     private static final Pattern STATEMENT =
-            Pattern.compile("(INSERT INTO|UPDATE|DELETE FROM|SELECT .* FROM) (coordkit_\\w+).*", Pattern.DOTALL);
+            Pattern.compile("(INSERT INTO|UPDATE|DELETE FROM|SELECT .* FROM) \\S+\\.(coordkit_\\w+).*", Pattern.DOTALL);
 
     /** What dies or is lost. */
     enum Victim {

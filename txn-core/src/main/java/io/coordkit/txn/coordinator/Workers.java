@@ -15,9 +15,7 @@ public final class Workers {
 
     /** Creates a pool for background tasks. It accepts every task, and drops tasks after its shutdown. */
     public static ThreadPoolExecutor forChores(String name, int threads) {
-        ThreadPoolExecutor workers = named(name, threads, Integer.MAX_VALUE);
-        workers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        return workers;
+        return Threads.ofOpener().chores(name, threads);
     }
 
     /**
