@@ -84,9 +84,8 @@ final class SqlDatabase implements AutoCloseable {
     private static SqlDatabase open(DataSource source, Optional<String> schema, String place, Runnable onClose) {
         SqlClient client = new SqlClient(source, place);
         SqlDatabase database = new SqlDatabase(client, client.start(schema, LockRows::prepare), place, onClose);
-        // If the pool can spare only one connection, requests get it. Renewals then keep that of the first grant.
+        database.renewing.reserve(); // first, because renewals keep a connection of any pool, and that one must count
         database.statements.reserve();
-        database.renewing.reserve();
         return database;
     }
 

@@ -27,6 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.testkit.server.UrlDataSource;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -84,6 +87,20 @@ class SqlLocksTest {
                         .as("the median of %s", statements)
                         .isEqualTo(2);
                 hold.close();
+            }
+        }
+    }
+
+    @Test
+    void aNewName_costsAtMostThreeStatements() throws Exception {
+        for (TestDatabase database : TestDatabase.ofEachKind("new_cost")) {
+            WatchedDataSource watched = new WatchedDataSource();
+            SqlDatabase client = SqlDatabase.open(watched.over(new UrlDataSource(database.url())), Optional.empty(), () -> {});
+            client.oldLocks().dueIn(Duration.ofDays(1));
+            try (LockBackend backend = new SqlLockBackend(client)) {
+                long before = watched.statements();
+                Requests.granted(backend, "a");
+                assertThat(watched.statements() - before).isBetween(2L, 3L);
             }
         }
     }
