@@ -13,6 +13,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.Locks;
+import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
@@ -20,6 +21,7 @@ import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
+import io.coordkit.testkit.server.UrlDataSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,8 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.coordkit.lock.spi.LockBackend;
-import io.coordkit.testkit.server.UrlDataSource;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -95,7 +95,8 @@ class SqlLocksTest {
     void aNewName_costsAtMostThreeStatements() throws Exception {
         for (TestDatabase database : TestDatabase.ofEachKind("new_cost")) {
             WatchedDataSource watched = new WatchedDataSource();
-            SqlDatabase client = SqlDatabase.open(watched.over(new UrlDataSource(database.url())), Optional.empty(), () -> {});
+            SqlDatabase client =
+                    SqlDatabase.open(watched.over(new UrlDataSource(database.url())), Optional.empty(), () -> {});
             client.oldLocks().dueIn(Duration.ofDays(1));
             try (LockBackend backend = new SqlLockBackend(client)) {
                 long before = watched.statements();

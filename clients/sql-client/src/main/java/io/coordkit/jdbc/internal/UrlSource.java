@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class UrlSource implements OwnSource {
     private final String url;
     private final Properties properties = new Properties();
+    private volatile int loginTimeout;
 
     /**
      * The time limits apply to servers, unless the URL or the properties set others.
@@ -65,11 +66,14 @@ public final class UrlSource implements OwnSource {
 
     @Override
     public int getLoginTimeout() {
-        return 0;
+        return loginTimeout;
     }
 
+    /** Only remembers the value. A pool reads it back, as the time for which it waits for its threads when it closes. */
     @Override
-    public void setLoginTimeout(int seconds) {}
+    public void setLoginTimeout(int seconds) {
+        loginTimeout = seconds;
+    }
 
     @Override
     public Logger getParentLogger() throws SQLFeatureNotSupportedException {

@@ -1,0 +1,21 @@
+package io.coordkit.jdbc.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+
+class OwnPoolTest {
+    /** When the pool closes, it waits for its threads as long as the login timeout. With 0, it logs a warning. */
+    @Test
+    void pool_canReadItsLoginTimeout() throws SQLException {
+        Duration wait = Duration.ofSeconds(3);
+        UrlSource source = new UrlSource(TestDatabase.of(Kind.H2).url(), new Properties(), wait, wait);
+        try (OwnPool pool = OwnPool.open(source, "own", 1, wait, "The database")) {
+            assertThat(pool.getLoginTimeout()).isPositive();
+        }
+    }
+}
