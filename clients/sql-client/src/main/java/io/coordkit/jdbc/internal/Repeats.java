@@ -41,7 +41,7 @@ public record Repeats(Duration time, int leastAttempts, Predicate<Exception> aft
     /** One run of the work. */
     @FunctionalInterface
     public interface Attempt<T> {
-        /** @param number counts from 1 */
+        /** Runs the attempt with this number, which counts from 1. */
         T run(int number) throws SQLException;
     }
 
