@@ -313,7 +313,8 @@ final class FragileProcess {
 
     private PreparedStatement around(PreparedStatement statement, String sql, XAConnection connection, Runnable kill) {
         Matcher named = STATEMENT.matcher(sql);
-        String what = named.matches() ? named.group(1).replaceFirst(" .* ", " ") + " " + named.group(2) : "";
+        String unnamed = sql.contains("pg_prepared_xacts") ? "XAResource.recover" : ""; // PostgreSQL's list of branches
+        String what = named.matches() ? named.group(1).replaceFirst(" .* ", " ") + " " + named.group(2) : unnamed;
         return (PreparedStatement) Proxy.newProxyInstance(
                 PreparedStatement.class.getClassLoader(),
                 new Class<?>[] {PreparedStatement.class},
