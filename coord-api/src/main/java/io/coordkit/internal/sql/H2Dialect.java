@@ -126,7 +126,8 @@ enum H2Dialect implements Dialect {
             case 90096 -> Optional.of(Failure.NO_RIGHT);
             case 90146, 90149 -> Optional.of(Failure.NO_DATABASE);
             // The URL is malformed, has an unknown or repeated setting, or has a path that is relative or not a file.
-            case 90011, 90046, 90066, 90113, 90138 -> Optional.of(Failure.BAD_URL);
+            // Or its MODE lacks a type of column that the tables need.
+            case 50004, 90011, 90046, 90066, 90113, 90138 -> Optional.of(Failure.BAD_URL);
             default -> Optional.empty();
         };
     }

@@ -1,8 +1,10 @@
 package io.coordkit.internal.sql;
 
 import io.coordkit.ConfigurationException;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,20 +48,19 @@ public final class Tables {
         return new Tables(sql.dialect(), schemas, schema.isPresent());
     }
 
-    /** Returns the name as the database stores it. Case is ignored unless several schemas differ only in it. */
+    /** Returns the name as the database stores it: as it is written, or else as SQL reads it without quotes. */
     private static String stored(Statements sql, String schema) throws SQLException {
-        List<String> alike =
-                sql.list(row -> row.getString(1), "SELECT SCHEMA_NAME FROM INFORMATION_SCHEMA.SCHEMATA").stream()
-                        .filter(schema::equalsIgnoreCase)
-                        .toList();
-        if (alike.contains(schema)) {
-            return schema;
-        }
-        if (alike.size() != 1) {
-            throw new ConfigurationException("Schema '" + schema + "' does not exist, or the account may not use it."
-                    + " Create the schema and grant the account its use, or correct the setting schema");
-        }
-        return alike.get(0);
+        DatabaseMetaData database = sql.connection().getMetaData();
+        String unquoted = database.storesUpperCaseIdentifiers()
+                ? schema.toUpperCase(Locale.ROOT)
+                : database.storesLowerCaseIdentifiers() ? schema.toLowerCase(Locale.ROOT) : schema;
+        List<String> all = sql.list(row -> row.getString(1), "SELECT SCHEMA_NAME FROM INFORMATION_SCHEMA.SCHEMATA");
+        return Stream.of(schema, unquoted)
+                .filter(all::contains)
+                .findFirst()
+                .orElseThrow(() -> new ConfigurationException("Schema '" + schema + "' does not exist, or the account"
+                        + " may not use it. Create the schema and grant the account its use, or correct the setting"
+                        + " schema"));
     }
 
     /** Returns these tables without those in later schemas of the search path, except in the schema of this table. */
@@ -147,7 +148,7 @@ public final class Tables {
         Table table = find(sql, name);
         if (!exists(sql, table)) {
             CreateScript script = new CreateScript(dialect, name, owner);
-            String text = String.join("; ", script.statements(table.shown())).replaceAll("--[^\n]*", "") + ";";
+            String text = String.join("; ", script.statements(table.shown())).replaceAll("--[^\n]*", "");
             define(sql, table, script.statements(table.qualified()), "apply " + script.whereToFind() + ": " + text);
         }
         return table;

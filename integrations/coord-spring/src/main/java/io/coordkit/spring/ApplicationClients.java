@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -14,6 +15,8 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.util.ClassUtils;
 
@@ -117,13 +120,14 @@ final class ApplicationClients {
     /** Is only loaded if {@code spring-jdbc} is on the class path. */
     private static final class Jdbc {
         /**
-         * Removes a proxy that returns the connection of the current transaction. If that transaction was rolled back,
-         * the writes of Coordkit would be lost with it.
+         * Removes Spring's proxies for transactions. Coordkit's statements join no transaction, and its parts share
+         * their spare connections only if they have the pool itself.
          */
         static Object unwrapped(Object client) {
-            return client instanceof TransactionAwareDataSourceProxy proxy && proxy.getTargetDataSource() != null
-                    ? proxy.getTargetDataSource()
-                    : client;
+            boolean isForTransactions = client instanceof TransactionAwareDataSourceProxy
+                    || client.getClass() == LazyConnectionDataSourceProxy.class;
+            DataSource target = isForTransactions ? ((DelegatingDataSource) client).getTargetDataSource() : null;
+            return target == null ? client : unwrapped(target);
         }
     }
 

@@ -40,6 +40,10 @@ final class ConnectionState {
         }
     }
 
+    boolean cameWithAutoCommit() {
+        return autoCommitBefore;
+    }
+
     Duration answerLimit() {
         return Duration.ofMillis(timeout);
     }

@@ -105,9 +105,8 @@ final class Connections {
         if (free != null) {
             return free;
         }
-        // A thread that waits inside the pool cannot take the spare connection.
-        boolean mayWaitInPool = spare == null || pool.filter(KnownPool::hasIdle).isPresent();
-        if (source instanceof OwnSource || (threads.ownsCurrentThread() && mayWaitInPool && !spareFirst)) {
+        // A thread that waits inside the pool could not take the spare connection.
+        if (source instanceof OwnSource || (spare == null && threads.ownsCurrentThread())) {
             return fromSource();
         }
         CompletableFuture<Borrowed> first = new CompletableFuture<>();

@@ -21,12 +21,19 @@ final class KnownPool {
     /**
      * The names of a pool's class and methods.
      *
-     * @param load returns the object with the methods {@code active} and {@code idle}; empty if the pool has them
+     * @param load returns the object with the method {@code active}; empty if the pool has that itself
+     * @param schema returns the schema that the pool sets; empty if it cannot set one
      * @param closed returns true, or throws, once the pool is closed
      * @param noticesAborts whether all versions of the pool remove a connection that comes back closed
      */
     private record Kind(
-            String type, String size, String load, String active, String idle, String closed, boolean noticesAborts) {}
+            String type,
+            String size,
+            String load,
+            String active,
+            String schema,
+            String closed,
+            boolean noticesAborts) {}
 
     private static final List<Kind> KINDS = List.of(
             new Kind(
@@ -34,23 +41,17 @@ final class KnownPool {
                     "getMaximumPoolSize",
                     "getHikariPoolMXBean",
                     "getActiveConnections",
-                    "getIdleConnections",
+                    "getSchema",
                     "isClosed",
                     true),
             new Kind(
-                    "org.apache.tomcat.jdbc.pool.DataSource",
-                    "getMaxActive",
-                    "",
-                    "getActive",
-                    "getIdle",
-                    "createPool",
-                    false),
+                    "org.apache.tomcat.jdbc.pool.DataSource", "getMaxActive", "", "getActive", "", "createPool", false),
             new Kind(
                     "org.apache.commons.dbcp2.BasicDataSource",
                     "getMaxTotal",
                     "",
                     "getNumActive",
-                    "getNumIdle",
+                    "getDefaultSchema",
                     "isClosed",
                     true));
 
@@ -59,7 +60,6 @@ final class KnownPool {
     private final Method size;
     private final Object load;
     private final Method active;
-    private final Method idle;
 
     private KnownPool(Kind kind, DriverTypes.Unwrapped pool) throws ReflectiveOperationException {
         this.kind = kind;
@@ -67,7 +67,6 @@ final class KnownPool {
         this.size = pool.type().getMethod(kind.size());
         this.load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
         this.active = load.getClass().getMethod(kind.active());
-        this.idle = load.getClass().getMethod(kind.idle());
     }
 
     /** Returns the pool that the data source is or wraps. Call this after the pool has lent its first connection. */
@@ -121,9 +120,13 @@ final class KnownPool {
         }
     }
 
-    /** Whether a borrower would get a connection at once. */
-    boolean hasIdle() {
-        return number(idle, load) > 0;
+    /** The schema that the pool is told to set on its connections. */
+    Optional<String> schema() {
+        try {
+            return Optional.ofNullable((String) pool.call(kind.schema()));
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
+        }
     }
 
     boolean isClosed() {

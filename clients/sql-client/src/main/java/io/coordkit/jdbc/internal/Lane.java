@@ -197,9 +197,13 @@ public final class Lane {
             return Optional.of(new Reserved(own, own::close, false));
         }
         log.info(
-                "{} keeps no spare connection, because the pool is small or its size is unknown. Make sure that callers"
-                        + " who wait for Coordkit cannot hold all connections of the pool",
-                database);
+                "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while they"
+                        + " wait for Coordkit. See \"Connection pools\" in docs/production.md",
+                database,
+                connections
+                        .knownPool()
+                        .map(pool -> "Coordkit may keep no more of a pool of " + pool.size())
+                        .orElse("the size of the pool is unknown"));
         return Optional.empty();
     }
 

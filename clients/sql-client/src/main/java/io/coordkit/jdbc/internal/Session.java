@@ -154,6 +154,10 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         }
     }
 
+    boolean cameWithAutoCommit() {
+        return state.cameWithAutoCommit();
+    }
+
     /** Offers the connection to this place when the session ends. */
     void keepIn(Spare place) {
         keeper = place;

@@ -73,11 +73,24 @@ public final class SqlClient {
             String place = JdbcUrl.place(
                     String.valueOf(session.connection().getMetaData().getURL()));
             session.dialect().requireDurable(session, place);
-            Tables tables = Tables.of(session, schema);
+            Tables tables = Tables.of(session, schema.isPresent() ? schema : lostSchema(session));
             T result = start.run(session, tables);
             log.info("{} uses {} in {}", database, tables.names(), place);
             return result;
         });
+    }
+
+    /**
+     * Without auto-commit, a pool sets its schema in a transaction. If the connection's first user rolls that back, the
+     * schema is lost. Processes with equal settings would then use different tables. So the pool's setting counts.
+     */
+    private Optional<String> lostSchema(Session session) throws SQLException {
+        Optional<String> ofPool = connections
+                .knownPool()
+                .filter(pool -> !session.cameWithAutoCommit() && pool.isExactly(connections.source()))
+                .flatMap(KnownPool::schema);
+        // Drivers that ignore the setting report no schema.
+        return ofPool.isPresent() && session.connection().getSchema() != null ? ofPool : Optional.empty();
     }
 
     /** Returns a new lane. It has no spare connection until {@link Lane#reserve}. */
@@ -85,7 +98,7 @@ public final class SqlClient {
         return new Lane(connections, database, use, limits);
     }
 
-    /** Creates the part's threads. These borrow connections themselves, which saves the wake-up of another thread. */
+    /** Creates the part's threads. In a lane without a spare connection, they borrow connections themselves. */
     public Threads threads() {
         return connections.threads();
     }

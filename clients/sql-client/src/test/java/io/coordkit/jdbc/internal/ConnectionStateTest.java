@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +104,24 @@ class ConnectionStateTest {
             try (Connection next = pool.getConnection()) {
                 assertThat(next.getSchema()).isEqualTo("shop");
             }
+        }
+    }
+
+    @Test
+    void schemaThatThePoolHasLostByARollback_isUsedForTheTables() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute("CREATE SCHEMA shop");
+        try (HikariDataSource pool = database.hikari(1)) {
+            pool.setAutoCommit(false);
+            pool.setSchema("shop");
+            try (Connection first = pool.getConnection()) {
+                first.rollback();
+            }
+
+            Table table = new SqlClient(pool, "The database")
+                    .start(Optional.empty(), (session, tables) -> tables.find(session, "t"));
+
+            assertThat(table.schema()).isEqualTo("shop");
         }
     }
 

@@ -53,7 +53,7 @@ class IdSchemaTest {
         SqlRangeOptions options = SqlRangeOptions.DEFAULTS.withTable(table);
 
         IdRange first = SqlRangeAllocator.using(red, "Our? Ids", options).allocate("order");
-        IdRange second = SqlRangeAllocator.using(blue, "our? ids", options).allocate("order");
+        IdRange second = SqlRangeAllocator.using(blue, "Our? Ids", options).allocate("order");
 
         assertThat(second.from()).isEqualTo(first.to());
     }
@@ -73,7 +73,7 @@ class IdSchemaTest {
     void oneSettingForAllParts_appliesUnlessAPartHasItsOwn() {
         admin("CREATE SCHEMA everything; CREATE SCHEMA special");
         Map<String, String> settings = Map.of(
-                "coordkit.schema", "everything",
+                "coordkit.schema", "Everything",
                 "coordkit.ids.a.type", "snowflake",
                 "coordkit.ids.a.worker-store", url,
                 "coordkit.ids.a.window", "PT1S",
