@@ -2,6 +2,7 @@ package io.coordkit.lock.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.lock.LockClient;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.lock.LockBackendContract;
 import io.coordkit.testkit.server.Servers;
@@ -10,11 +11,10 @@ import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.testkit.sql.Surroundings;
 import io.coordkit.testkit.sql.SurroundingsContract;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -68,12 +68,18 @@ class LockSurroundingsTest {
 
         @InSurroundings
         void deletesOldRows_andKeepsHeldLocks() throws Exception {
+            try (LockClient earlier = SqlLocks.connect(surroundings.jdbcUrl())) {
+                for (int i = 0; i < 2 * EACH; i++) {
+                    earlier.mutex((i % 2 == 0 ? "old-" : "held-") + i)
+                            .acquire(Duration.ofMinutes(1))
+                            .close();
+                }
+            }
+            surroundings.execute(
+                    "UPDATE coordkit_lock SET last_grant = 1, reserved_until = 0",
+                    "UPDATE coordkit_lock SET holder = 'other', expires_at = " + Long.MAX_VALUE
+                            + " WHERE name LIKE 'held-%'");
             try (SqlDatabase database = surroundings.open(LockSurroundingsTest::open)) {
-                surroundings.execute(IntStream.range(0, EACH)
-                        .mapToObj(i ->
-                                "('old-%s', '', 1, 0), ('held-%s', 'other', 1, %s)".formatted(i, i, Long.MAX_VALUE))
-                        .collect(Collectors.joining(
-                                ", ", "INSERT INTO coordkit_lock (name, holder, last_grant, expires_at) VALUES ", "")));
                 database.oldLocks()
                         .deleteIfDue(System.nanoTime() + TimeUnit.HOURS.toNanos(1))
                         .get(1, TimeUnit.MINUTES);
