@@ -8,6 +8,7 @@ import io.coordkit.testkit.server.ZooKeeperServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -70,7 +71,15 @@ class FirstRequestsTest {
         Candidacy request = backend.stand("first:" + number, SESSION, () -> {});
         CompletableFuture<?> answer = request.request().toCompletableFuture();
         CompletableFuture<?> awaited = number % 2 == 0 ? answer : CompletableFuture.completedFuture(null);
-        return awaited.handle((value, failure) -> null)
-                .thenCompose(answered -> request.abandon().toCompletableFuture());
+        return awaited.handle((value, failure) -> null).thenCompose(answered -> abandon(request));
+    }
+
+    /** Repeats a call whose answer is late, as the lock client does. */
+    private static CompletableFuture<Void> abandon(Candidacy request) {
+        return request.abandon()
+                .toCompletableFuture()
+                .exceptionallyCompose(failure -> failure.getCause() instanceof TimeoutException
+                        ? abandon(request)
+                        : CompletableFuture.failedFuture(failure));
     }
 }
