@@ -105,8 +105,11 @@ final class Connections {
         if (free != null) {
             return free;
         }
-        // A thread that waits inside the pool could not take the spare connection.
-        if (source instanceof OwnSource || (spare == null && threads.ownsCurrentThread())) {
+        // A thread that waits inside the pool cannot take the spare connection. But asking on another thread each time
+        // would cost a third of the throughput of locks.
+        boolean mayAskItself =
+                spare == null || (!spareFirst && pool.filter(KnownPool::hasIdle).isPresent());
+        if (source instanceof OwnSource || (mayAskItself && threads.ownsCurrentThread())) {
             return fromSource();
         }
         CompletableFuture<Borrowed> first = new CompletableFuture<>();

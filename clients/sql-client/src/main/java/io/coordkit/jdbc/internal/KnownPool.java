@@ -21,7 +21,7 @@ final class KnownPool {
     /**
      * The names of a pool's class and methods.
      *
-     * @param load returns the object with the method {@code active}; empty if the pool has that itself
+     * @param load returns the object with the methods {@code active} and {@code idle}; empty if the pool has them
      * @param schema returns the schema that the pool sets; empty if it cannot set one
      * @param closed returns true, or throws, once the pool is closed
      * @param noticesAborts whether all versions of the pool remove a connection that comes back closed
@@ -31,6 +31,7 @@ final class KnownPool {
             String size,
             String load,
             String active,
+            String idle,
             String schema,
             String closed,
             boolean noticesAborts) {}
@@ -41,16 +42,25 @@ final class KnownPool {
                     "getMaximumPoolSize",
                     "getHikariPoolMXBean",
                     "getActiveConnections",
+                    "getIdleConnections",
                     "getSchema",
                     "isClosed",
                     true),
             new Kind(
-                    "org.apache.tomcat.jdbc.pool.DataSource", "getMaxActive", "", "getActive", "", "createPool", false),
+                    "org.apache.tomcat.jdbc.pool.DataSource",
+                    "getMaxActive",
+                    "",
+                    "getActive",
+                    "getIdle",
+                    "",
+                    "createPool",
+                    false),
             new Kind(
                     "org.apache.commons.dbcp2.BasicDataSource",
                     "getMaxTotal",
                     "",
                     "getNumActive",
+                    "getNumIdle",
                     "getDefaultSchema",
                     "isClosed",
                     true));
@@ -60,6 +70,7 @@ final class KnownPool {
     private final Method size;
     private final Object load;
     private final Method active;
+    private final Method idle;
 
     private KnownPool(Kind kind, DriverTypes.Unwrapped pool) throws ReflectiveOperationException {
         this.kind = kind;
@@ -67,6 +78,7 @@ final class KnownPool {
         this.size = pool.type().getMethod(kind.size());
         this.load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
         this.active = load.getClass().getMethod(kind.active());
+        this.idle = load.getClass().getMethod(kind.idle());
     }
 
     /** Returns the pool that the data source is or wraps. Call this after the pool has lent its first connection. */
@@ -118,6 +130,11 @@ final class KnownPool {
         } catch (ReflectiveOperationException e) {
             return Optional.empty();
         }
+    }
+
+    /** Whether a borrower would get a connection at once. A pool that is still growing may give it to a caller. */
+    boolean hasIdle() {
+        return number(idle, load) > 0;
     }
 
     /** The schema that the pool is told to set on its connections. */

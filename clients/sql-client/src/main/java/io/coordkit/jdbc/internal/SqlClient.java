@@ -98,7 +98,7 @@ public final class SqlClient {
         return new Lane(connections, database, use, limits);
     }
 
-    /** Creates the part's threads. In a lane without a spare connection, they borrow connections themselves. */
+    /** Creates the part's threads. They borrow idle connections themselves, which saves the wake-up of another thread. */
     public Threads threads() {
         return connections.threads();
     }
