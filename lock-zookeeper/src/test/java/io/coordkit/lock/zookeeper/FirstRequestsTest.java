@@ -78,7 +78,7 @@ class FirstRequestsTest {
     private static CompletableFuture<Void> abandon(Candidacy request) {
         return request.abandon()
                 .toCompletableFuture()
-                .exceptionallyCompose(failure -> failure.getCause() instanceof TimeoutException
+                .exceptionallyCompose(failure -> failure instanceof TimeoutException
                         ? abandon(request)
                         : CompletableFuture.failedFuture(failure));
     }

@@ -352,8 +352,15 @@ abstract class TwoPhaseContract {
             insert(tx, "orders", "again");
             return "again";
         });
-        assertThat(again).isInstanceOf(Outcome.Committed.class);
+        assertThat(again).isEqualTo(new Outcome.Committed<>(gid, "again"));
         await("nothing is prepared", () -> prepared(orders).isEmpty());
+        // A branch leaves that list before it has ended. Unlike a query, a write of the same key waits for its end.
+        withConnection(orders, connection -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("INSERT INTO item (id) VALUES ('again')");
+                statement.execute("DELETE FROM item WHERE id = 'again'");
+            }
+        });
         assertThat(items(orders)).containsExactly("a", "c");
     }
 
