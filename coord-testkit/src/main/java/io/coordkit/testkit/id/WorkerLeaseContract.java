@@ -136,13 +136,13 @@ public abstract class WorkerLeaseContract {
     @InSurroundings
     final void I23_renewedNumberIsNotLeasedToAnother() throws Exception {
         for (int i = 0; i < TRIES; i++) {
-            WorkerLeaseSource owner = source();
-            WorkerLease lease = awaitOnly(owner);
+            WorkerLeaseSource other = source(); // before the window begins, because opening a pool takes time
+            WorkerLease lease = awaitOnly(source());
             Instant firstUntil = lease.window().until();
             letPass(window().dividedBy(2));
             WorkerWindow renewed = lease.renew();
             assertThat(renewed.until()).isAfter(firstUntil);
-            if (refusedUntil(firstUntil, lease, renewed)) {
+            if (refusedUntil(other, firstUntil, lease, renewed)) {
                 return;
             }
             // The machine paused for longer than a window, so the test is repeated.
@@ -154,8 +154,8 @@ public abstract class WorkerLeaseContract {
      * Renews the lease until the given time has passed by the store's clock. Returns whether another source was refused
      * the worker number during all this time.
      */
-    private boolean refusedUntil(Instant time, WorkerLease lease, WorkerWindow renewed) throws Exception {
-        WorkerLeaseSource other = source();
+    private boolean refusedUntil(WorkerLeaseSource other, Instant time, WorkerLease lease, WorkerWindow renewed)
+            throws Exception {
         WorkerWindow now = renewed;
         while (!now.storeNow().isAfter(time)) {
             letPass(window().dividedBy(STEPS_PER_WINDOW));
