@@ -164,7 +164,7 @@ public final class Lane {
     }
 
     /** Whether work of this lane can run even if callers hold all connections of the pool. */
-    public boolean isIndependent() {
+    boolean isIndependent() {
         Reserved mine = reserved.get();
         return connections.source() instanceof OwnSource
                 || (mine != null && mine.spare().hasConnection());
