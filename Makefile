@@ -42,7 +42,7 @@ faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M 
 
 bench: ## run the benchmarks; BENCH=regex selects some
 	scripts/install-test-servers
-	$(MVN) -q -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.6.4:exec -Dbench='$(or $(BENCH),.*)'
+	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.6.4:exec -Dbench='$(or $(BENCH),.*)'
 
 coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/operations.md
 	$(MVN) -q -Dmaven.test.skip=true -pl tools/coordctl -am package
