@@ -69,9 +69,8 @@ final class LocalSteps {
 
     private SagaChange runIn(LocalTransaction local, SagaRow row, Code code) throws SQLException {
         Statements sql = local.sql();
-        // A long step can hold the connection that the lease needs. Without the lock, processes could then take the
-        // saga
-        // from each other for ever.
+        // A long step can hold the connection that the lease needs. Without the lock, processes could then take
+        // the saga from each other for ever.
         if (row.isTakenOver && !table.lock(sql, row)) {
             throw new Overtaken(row);
         }

@@ -32,16 +32,17 @@ final class SagaTable {
     private final Table table;
     private final String now;
     private final String skipLocked;
-    private final String insert;
+    private final String insertUpToDeadline;
 
     SagaTable(Statements sql, Table table) {
         this.table = table;
         this.now = sql.dialect().nowMillis();
         this.skipLocked = canSkipLocked(sql, table) ? " SKIP LOCKED" : "";
-        this.insert = "INSERT INTO " + table + " (id, run_id, name, version, plan, steps, input, trace, owner, queue,"
-                + " results, last_error, reason, changes, started_ms, due_ms, deadline_ms, called_ms, seen, epoch, state,"
-                + " step_no, done, doubt, attempts, attention, cause, business_code) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
-                + " ?, ?, ?, ?, " + now + ", " + now + ", %s, %s, 1, 1, 1, 0, 0, 0, 0, 0, '', '')";
+        this.insertUpToDeadline =
+                "INSERT INTO " + table + " (id, run_id, name, version, plan, steps, input, trace, owner, queue,"
+                        + " results, last_error, reason, changes, started_ms, due_ms, deadline_ms, called_ms, seen, epoch, state,"
+                        + " step_no, done, doubt, attempts, attention, cause, business_code) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?,"
+                        + " ?, ?, ?, ?, " + now + ", " + now + ", ";
     }
 
     /** The dialect of H2 promises less than newer versions can do. */
@@ -111,9 +112,8 @@ final class SagaTable {
 
     private String insertOf(SagaRow row) {
         long deadline = row.start.deadlineMs();
-        return insert.formatted(
-                deadline == SagaRow.NEVER ? Long.toString(deadline) : now + " + " + deadline,
-                row.isCalled() ? now : Long.toString(SagaRow.NEVER));
+        return insertUpToDeadline + (deadline == SagaRow.NEVER ? Long.toString(deadline) : now + " + " + deadline)
+                + ", " + (row.isCalled() ? now : Long.toString(SagaRow.NEVER)) + ", 1, 1, 1, 0, 0, 0, 0, 0, '', '')";
     }
 
     private static List<Object> valuesOf(SagaRow row) {

@@ -3,10 +3,13 @@ package io.coordkit.txn.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,17 @@ class PostgreSqlEngineTest extends EngineCases {
                 SagaAdmin admin = builder(reader).openAdmin()) {
             assertThat(sagas.start(THREE, id, "c").await(LONG).state()).isEqualTo(SagaState.COMPENSATED);
             assertThat(admin.show(id).orElseThrow().reason()).isEqualTo("The input says so");
+        }
+    }
+
+    @Test
+    void aPercentSignInTheSchema_staysText() throws Exception {
+        DATABASE.execute("CREATE SCHEMA \"10%sale\"");
+        try (HikariDataSource pool = DATABASE.pool(it -> it.setConnectionInitSql("SET search_path = \"10%sale\""));
+                Sagas sagas = builder(pool).open()) {
+            Saga<String> saga = Saga.named("sale", 1, Codec.text()).pivot(SagaStep.local("only", (step, input) -> {}));
+            assertThat(sagas.register(saga).start(saga, id, "").await(LONG).state())
+                    .isEqualTo(SagaState.COMPLETED);
         }
     }
 
