@@ -32,6 +32,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -98,6 +99,17 @@ class LockedCommitTest {
         public Hold locked(int id, @Nullable Hold hold, Consumer<Hold> work) {
             work.accept(Objects.requireNonNull(hold));
             return hold;
+        }
+
+        /** Spring names this transaction like one of the locked method. */
+        @Transactional
+        public void locked(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void inOwnTransaction(Runnable work) {
+            work.run();
         }
 
         @Locked(value = "sale:#{#id}", atMost = "1h")
@@ -215,6 +227,28 @@ class LockedCommitTest {
     void lossAfterAnInnerCommit_saysThatItIsCommitted() {
         assertThatThrownBy(() -> stock.locked(id, null, hold -> {
                     transaction.executeWithoutResult(status -> sell());
+                    lose(hold);
+                }))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("NOT rolled back");
+        assertThat(isSold()).isTrue();
+    }
+
+    @Test
+    void lossAfterTheCommitOfAnOverload_saysThatItIsCommitted() {
+        assertThatThrownBy(() -> stock.locked(id, null, hold -> {
+                    stock.locked(this::sell);
+                    lose(hold);
+                }))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("NOT rolled back");
+        assertThat(isSold()).isTrue();
+    }
+
+    @Test
+    void lossAfterTheNewTransactionOfAnOverload_saysThatItIsCommitted() {
+        assertThatThrownBy(() -> stock.inOwnTransaction(id, null, hold -> {
+                    stock.inOwnTransaction(this::sell);
                     lose(hold);
                 }))
                 .isInstanceOf(LockLostException.class)

@@ -1,6 +1,8 @@
 package io.coordkit.spring;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -9,7 +11,9 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Rolls a transaction back if a lock of its thread is lost. Spring calls this listener after all synchronizations, such
@@ -38,9 +42,18 @@ record CommitCheck(ThreadHolds holds) implements TransactionExecutionListener {
                 .forEach(manager -> addTo(manager, holds));
     }
 
+    /** Spring names a transaction after its method, but leaves out the parameters. */
+    static boolean onlyAnOverloadIsTransactional(Method method, Class<?> type) {
+        var annotations = new AnnotationTransactionAttributeSource(false);
+        return annotations.getTransactionAttribute(method, type) == null
+                && Arrays.stream(ReflectionUtils.getAllDeclaredMethods(type))
+                        .filter(other -> other.getName().equals(method.getName()))
+                        .anyMatch(other -> annotations.getTransactionAttribute(other, type) != null);
+    }
+
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-        holds.afterBegin(transaction.getTransactionName());
+        holds.stillOpen(transaction.getTransactionName());
     }
 
     @Override

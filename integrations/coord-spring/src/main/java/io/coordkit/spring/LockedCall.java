@@ -49,6 +49,11 @@ final class LockedCall {
         return ClassUtils.getQualifiedMethodName(invocation.getMethod(), AopUtils.getTargetClass(target()));
     }
 
+    /** Whether a transaction with that name can only be that of an overload. Needs {@code spring-tx}. */
+    boolean onlyAnOverloadIsTransactional() {
+        return CommitCheck.onlyAnOverloadIsTransactional(invocation.getMethod(), AopUtils.getTargetClass(target()));
+    }
+
     /** Runs the inner advice and the method, which gets the hold if it has a parameter for it. */
     @Nullable
     Object proceed(Hold hold) throws Exception {

@@ -80,8 +80,8 @@ final class ThreadHolds {
         return !guarded.get().isEmpty();
     }
 
-    /** Notes that the current thread has begun a transaction. It may be another attempt of a method's own one. */
-    void afterBegin(String transaction) {
+    /** Notes an open transaction of this thread. An earlier commit with its name was another attempt, or an overload. */
+    void stillOpen(String transaction) {
         guarded.get().stream().filter(run -> run.owns(transaction)).forEach(run -> run.settled = false);
     }
 
@@ -92,6 +92,7 @@ final class ThreadHolds {
      */
     void beforeCommit(String transaction, boolean readOnly) {
         Set<Run> runs = guarded.get();
+        stillOpen(transaction);
         runs.forEach(run -> run.hold.check());
         for (Run run : runs) {
             if (!readOnly) {
@@ -127,7 +128,7 @@ final class ThreadHolds {
                 if (lost.equals(failure)) { // another lock
                     throw lost;
                 }
-                if (!settled) {
+                if (!settled || call.onlyAnOverloadIsTransactional()) {
                     throw call.explained(lost);
                 }
                 log.warn(
