@@ -16,9 +16,11 @@ import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** The coordinator contract, with each participant behind the JDK's server. */
-class CoordinatorOverHttpContractTest extends CoordinatorContract {
+@Tag("variant")
+class TccHttpCoordinatorContractTest extends CoordinatorContract {
     private final JdbcDataSource database = new JdbcDataSource();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
