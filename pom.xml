@@ -70,7 +70,6 @@
     <checker-qual.version>3.55.1</checker-qual.version>
     <commons-dbcp2.version>2.14.0</commons-dbcp2.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <commons-pool2.version>2.13.1</commons-pool2.version>
     <cosid.version>4.1.1</cosid.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.6</zookeeper.version>
@@ -202,11 +201,6 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-dbcp2</artifactId>
         <version>${commons-dbcp2.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.commons</groupId>
-        <artifactId>commons-pool2</artifactId>
-        <version>${commons-pool2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.curator</groupId>

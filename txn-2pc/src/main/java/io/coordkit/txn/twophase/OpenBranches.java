@@ -3,11 +3,13 @@ package io.coordkit.txn.twophase;
 import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
@@ -45,32 +47,33 @@ final class OpenBranches {
      * Begins a branch, see {@link OpenDatabase#begin}. If the connection turns out to be lost, tries once more with
      * another one, because the pool does not check all connections.
      */
-    XaBranch begin(Naming naming, boolean readOnly) {
+    XaBranch begin(Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
         registration.requireComplete();
-        PooledXa connection = pool.borrow();
+        PooledXa connection = pool.borrow(timeLeft);
         try {
-            return begin(connection, naming, readOnly);
+            return begin(connection, naming, readOnly, timeLeft.get());
         } catch (XAException | SQLException e) {
             boolean isLost = !connection.session().isValid();
             pool.discard(connection);
-            if (!isLost) {
+            if (!isLost || timeLeft.get().isZero()) {
                 throw notBegun(e);
             }
             log.debug("A connection to database '{}' was lost: {}", database, XaErrors.reason(e));
         }
-        PooledXa other = pool.borrow();
+        PooledXa other = pool.borrow(timeLeft);
         try {
-            return begin(other, naming, readOnly);
+            return begin(other, naming, readOnly, timeLeft.get());
         } catch (XAException | SQLException e) {
             pool.discard(other);
             throw notBegun(e);
         }
     }
 
-    private XaBranch begin(PooledXa connection, Naming naming, boolean readOnly) throws XAException, SQLException {
+    private XaBranch begin(PooledXa connection, Naming naming, boolean readOnly, Duration timeLeft)
+            throws XAException, SQLException {
         try {
             BranchXid xid = naming.name(connection.number()).ownedBy(registration.owner());
-            XaBranch branch = XaBranch.begin(connection, xid, registration.server(), readOnly);
+            XaBranch branch = XaBranch.begin(connection, xid, registration.server(), readOnly, timeLeft);
             open.put(branch.xid(), branch);
             return branch;
         } catch (RuntimeException e) {

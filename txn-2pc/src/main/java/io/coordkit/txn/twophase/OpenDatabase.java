@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 final class OpenDatabase implements BranchEndpoint {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
     private static final int QUEUE = 100_000;
+    private static final Duration BEYOND_ALL_LIMITS = Duration.ofDays(1);
 
     /** With a strict isolation level, even single statements may fail because of others. */
     private static final Repeats AFTER_CONFLICT =
@@ -164,10 +165,16 @@ final class OpenDatabase implements BranchEndpoint {
      * Begins a branch.
      *
      * @param readOnly whether the branch only reads; it then ends with its vote
-     * @throws TxnException if no connection is free, or the database refuses the branch
+     * @param timeLeft the rest of the transaction's timeout; zero once it is over
+     * @throws TxnException if no connection is free, or the database does not begin the branch in time
      */
+    XaBranch begin(OpenBranches.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
+        return open.begin(naming, readOnly, timeLeft);
+    }
+
+    /** Begins a branch on a thread that no caller depends on. Only the limits of this database apply. */
     XaBranch begin(OpenBranches.Naming naming, boolean readOnly) {
-        return open.begin(naming, readOnly);
+        return begin(naming, readOnly, () -> BEYOND_ALL_LIMITS);
     }
 
     /** Rolls back a branch that is not prepared. See {@link OpenBranches#forget}. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,9 +109,10 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private <T> Outcome<T> begin(TwoPhaseBody<T> body, Coordinator.Runner<T> runner, @Nullable OnePhase committing)
             throws InterruptedException {
         Start start = coordinator.start(terms);
-        XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, serial);
+        long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
+        Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));
+        XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, timeLeft, serial);
         Scheduled end = scheduler.schedule(terms.timeout(), tx::expire);
-        long began = scheduler.nanoTime();
         boolean handedOver = false;
         try {
             T value;
@@ -119,7 +121,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             } catch (RuntimeException failure) {
                 tx.rollback();
                 end.cancel();
-                return earlierOutcome(terms.timeout().minusNanos(scheduler.nanoTime() - began), failure);
+                return earlierOutcome(timeLeft.get(), failure);
             }
             Optional<XaTransaction.OnlyBranch> only = committing == null ? Optional.empty() : tx.onlyBranch();
             if (committing != null

@@ -1,12 +1,14 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.core.BorrowedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -32,7 +34,7 @@ final class XaBranch {
     /** Held during each XA call. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private volatile State state = State.ACTIVE;
+    private final AtomicReference<State> state = new AtomicReference<>(State.ACTIVE);
 
     private enum State {
         ACTIVE,
@@ -41,7 +43,7 @@ final class XaBranch {
         ENDED,
         /** The branch changed nothing and ended with its vote. */
         READ_ONLY,
-        /** The connection was closed while the transaction's body was running. */
+        /** The connection was closed while the branch was active. */
         ABORTED
     }
 
@@ -66,9 +68,9 @@ final class XaBranch {
      *
      * @param readOnly whether the branch should only read; it then ends with its vote, unless it has changed something
      */
-    static XaBranch begin(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly)
+    static XaBranch begin(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly, Duration timeLeft)
             throws XAException, SQLException {
-        server.start(connection, xid, readOnly);
+        connection.session().within(timeLeft, () -> server.start(connection, xid, readOnly));
         return new XaBranch(connection, xid, server, readOnly);
     }
 
@@ -141,16 +143,11 @@ final class XaBranch {
         return lock.isLocked();
     }
 
-    @FunctionalInterface
-    private interface Step {
-        void run() throws XAException, SQLException;
-    }
-
     /**
      * Runs an XA call. Turns other exceptions into an {@link XAException}, because some drivers report a lost
      * connection by a runtime exception. The caller must hold the lock.
      */
-    private static void guarded(Step step) throws XAException {
+    private static void guarded(XaSession.Calls step) throws XAException {
         try {
             step.run();
         } catch (SQLException | RuntimeException e) {
@@ -176,7 +173,7 @@ final class XaBranch {
         acquire();
         try {
             requireConnection();
-            if (state == State.ACTIVE && !bodyFinished) {
+            if (state.get() == State.ACTIVE && !bodyFinished) {
                 requireWhole();
                 guarded(() -> server.restoreRole(connection, watch.hasChanged()));
                 bodyFinished = true;
@@ -192,9 +189,9 @@ final class XaBranch {
         acquire();
         try {
             requireConnection();
-            if (state == State.ACTIVE) {
+            if (state.get() == State.ACTIVE) {
                 guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
-                state = State.IDLE;
+                leaveActive(State.IDLE);
             }
         } finally {
             lock.unlock();
@@ -204,20 +201,20 @@ final class XaBranch {
     Vote prepare() throws XAException {
         acquire();
         try {
-            if (state == State.ENDED) {
+            if (state.get() == State.ENDED) {
                 throw new XAException(XAException.XA_RBROLLBACK);
             }
-            if (state == State.PREPARED || state == State.READ_ONLY) {
+            if (state.get() == State.PREPARED || state.get() == State.READ_ONLY) {
                 return vote();
             }
             end();
             guarded(() -> {
                 if (readOnly && !server.hasChanged(connection.session())) {
                     connection.xa().rollback(xid); // this releases its locks
-                    state = State.READ_ONLY;
+                    state.set(State.READ_ONLY);
                 } else {
                     boolean isOver = connection.xa().prepare(xid) == XAResource.XA_RDONLY;
-                    state = isOver ? State.READ_ONLY : State.PREPARED;
+                    state.set(isOver ? State.READ_ONLY : State.PREPARED);
                 }
             });
             return vote();
@@ -227,11 +224,11 @@ final class XaBranch {
     }
 
     private Vote vote() {
-        return state == State.READ_ONLY ? Vote.READ_ONLY : Vote.YES;
+        return state.get() == State.READ_ONLY ? Vote.READ_ONLY : Vote.YES;
     }
 
     private boolean isOver() {
-        return state == State.ENDED || state == State.READ_ONLY;
+        return state.get() == State.ENDED || state.get() == State.READ_ONLY;
     }
 
     void commit() throws XAException {
@@ -239,7 +236,7 @@ final class XaBranch {
         try {
             if (!isOver()) {
                 guarded(() -> connection.xa().commit(xid, false));
-                state = State.ENDED;
+                state.set(State.ENDED);
             }
         } finally {
             lock.unlock();
@@ -253,7 +250,7 @@ final class XaBranch {
     void forget() throws XAException {
         acquire();
         try {
-            state = State.ENDED;
+            state.set(State.ENDED);
             guarded(() -> connection.xa().forget(xid));
         } finally {
             lock.unlock();
@@ -266,7 +263,7 @@ final class XaBranch {
         try {
             end();
             guarded(() -> connection.xa().commit(xid, true));
-            state = State.ENDED;
+            state.set(State.ENDED);
         } finally {
             lock.unlock();
         }
@@ -277,21 +274,28 @@ final class XaBranch {
         acquire();
         try {
             requireConnection();
-            if (state == State.ACTIVE) {
+            if (state.get() == State.ACTIVE) {
                 guarded(() -> connection.xa().end(xid, XAResource.TMFAIL));
-                state = State.IDLE;
-            }
-            if (!isOver()) {
                 guarded(() -> connection.xa().rollback(xid));
-                state = State.ENDED;
+                leaveActive(State.ENDED);
+            } else if (!isOver()) {
+                guarded(() -> connection.xa().rollback(xid));
+                state.set(State.ENDED);
             }
         } finally {
             lock.unlock();
         }
     }
 
+    /** Competes with {@link #abort}. So a connection that is being closed is neither prepared nor reused. */
+    private void leaveActive(State next) throws XAException {
+        if (!state.compareAndSet(State.ACTIVE, next)) {
+            throw new XAException(XAException.XA_RBTIMEOUT);
+        }
+    }
+
     private void requireConnection() throws XAException {
-        if (state == State.ABORTED) {
+        if (state.get() == State.ABORTED) {
             throw new XAException(XAException.XA_RBTIMEOUT);
         }
     }
@@ -311,29 +315,22 @@ final class XaBranch {
     }
 
     /**
-     * Rolls the branch back by closing its connection, if the transaction's body is still running. Otherwise does
-     * nothing: the branch may be prepared, and its transaction may be decided.
+     * Rolls the branch back by closing its connection, unless {@link #end} has succeeded. After that, the branch may be
+     * prepared, and its transaction may be decided. Takes no lock, because an unanswered call may hold it.
      *
      * @return whether the connection is being closed
      */
     boolean abort(Executor threads) {
-        if (lock.tryLock()) {
-            try {
-                if (state == State.ACTIVE) {
-                    state = State.ABORTED;
-                    revoke();
-                    threads.execute(connection.session()::abort);
-                    return true;
-                }
-            } finally {
-                lock.unlock();
-            }
+        if (!state.compareAndSet(State.ACTIVE, State.ABORTED)) {
+            return false;
         }
-        return false;
+        revoke();
+        threads.execute(connection.session()::abort);
+        return true;
     }
 
     boolean isPrepared() {
-        return state == State.PREPARED;
+        return state.get() == State.PREPARED;
     }
 
     /**
@@ -341,7 +338,7 @@ final class XaBranch {
      * connection is closed.
      */
     boolean isUnprepared() {
-        return state == State.ACTIVE || state == State.IDLE;
+        return state.get() == State.ACTIVE || state.get() == State.IDLE;
     }
 
     /**
@@ -355,7 +352,7 @@ final class XaBranch {
             return true;
         }
         try {
-            return state == State.PREPARED;
+            return state.get() == State.PREPARED;
         } finally {
             lock.unlock();
         }

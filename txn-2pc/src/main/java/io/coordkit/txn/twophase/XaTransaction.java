@@ -8,6 +8,7 @@ import io.coordkit.txn.coordinator.Enlistment;
 import io.coordkit.txn.coordinator.Start;
 import io.coordkit.txn.spi.TxnBranch;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import org.jdbi.v3.core.Jdbi;
 import org.slf4j.Logger;
@@ -32,6 +34,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     private final Coordinator coordinator;
     private final Map<String, OpenDatabase> databases;
     private final Start start;
+    private final Supplier<Duration> timeLeft;
     private final AtomicInteger serial;
     private final Map<String, XaBranch> begun = new LinkedHashMap<>();
     private final Set<String> readOnly = new HashSet<>();
@@ -45,11 +48,13 @@ public final class XaTransaction implements TwoPhaseTransaction {
             Coordinator coordinator,
             Map<String, OpenDatabase> databases,
             Start start,
+            Supplier<Duration> timeLeft,
             AtomicInteger serial) {
         this.branches = new Enlistment(gid, coordinator.participants());
         this.coordinator = coordinator;
         this.databases = databases;
         this.start = start;
+        this.timeLeft = timeLeft;
         this.serial = serial;
     }
 
@@ -106,16 +111,22 @@ public final class XaTransaction implements TwoPhaseTransaction {
         }
         requireOpen();
         String number = Integer.toString(branches.next());
-        XaBranch branch = database.begin(
-                connection -> BranchXid.of(
-                        gid(),
-                        number,
-                        start.deadline(),
-                        connection,
-                        serial.incrementAndGet(),
-                        coordinator.home(),
-                        coordinator.name()),
-                readOnly.contains(resource));
+        XaBranch branch;
+        try {
+            branch = database.begin(
+                    connection -> BranchXid.of(
+                            gid(),
+                            number,
+                            start.deadline(),
+                            connection,
+                            serial.incrementAndGet(),
+                            coordinator.home(),
+                            coordinator.name()),
+                    readOnly.contains(resource),
+                    timeLeft);
+        } catch (TxnException e) {
+            throw timeLeft.get().isZero() ? new TxnException(Kind.REFUSED, outOfTime() + ". " + e.getMessage(), e) : e;
+        }
         synchronized (begun) {
             if (expired || returned) { // while this thread waited for the connection
                 database.discard(branch);
@@ -127,9 +138,13 @@ public final class XaTransaction implements TwoPhaseTransaction {
         return branch;
     }
 
+    private String outOfTime() {
+        return "Transaction '" + gid() + "' has run out of time";
+    }
+
     private void requireOpen() {
         if (expired) {
-            throw new TxnException(Kind.REFUSED, "Transaction '" + gid() + "' has run out of time", null);
+            throw new TxnException(Kind.REFUSED, outOfTime(), null);
         }
         if (returned) {
             throw new IllegalStateException(
@@ -219,8 +234,8 @@ public final class XaTransaction implements TwoPhaseTransaction {
             }
             expired = true;
             log.warn(
-                    "Transaction '{}' is rolled back and its connections are closed: its body, or work that the body"
-                            + " has left running, took longer than the timeout of {}",
+                    "Transaction '{}' is rolled back and its connections are closed: its timeout of {} has passed."
+                            + " Its body, work that the body has left running, or a database took too long",
                     gid(),
                     start.terms().timeout());
             begun.forEach((resource, branch) -> database(resource).abort(branch));

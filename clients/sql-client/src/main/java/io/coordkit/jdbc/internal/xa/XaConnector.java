@@ -50,6 +50,7 @@ public final class XaConnector {
      */
     public <T> T start(Work<T> work) throws SQLException {
         return bounded(
+                answerLimit,
                 () -> {
                     try (XaSession session = XaSession.open(source, answerLimit, overruns)) {
                         check(session);
@@ -73,11 +74,27 @@ public final class XaConnector {
 
     /** @throws SQLException if no connection can be opened within the limit */
     XaSession connect() throws SQLException {
-        return bounded(() -> XaSession.open(source, answerLimit, overruns), XaSession::close);
+        return bounded(answerLimit, () -> XaSession.open(source, answerLimit, overruns), XaSession::close);
     }
 
-    private <T> T bounded(Call<T> call, Consumer<T> late) throws SQLException {
-        return BoundedCall.ask(task -> threads.start("coordkit-xa-connect-" + database, task), answerLimit, call, late);
+    /** Opens a connection and sets it up, within this time and within the limit for one answer. */
+    <C extends XaPool.Member> C connect(Duration timeLeft, Work<C> setUp) throws SQLException {
+        return bounded(
+                timeLeft.compareTo(answerLimit) < 0 ? timeLeft : answerLimit,
+                () -> {
+                    XaSession session = XaSession.open(source, answerLimit, overruns);
+                    try {
+                        return setUp.run(session);
+                    } catch (SQLException | RuntimeException e) {
+                        session.close();
+                        throw e;
+                    }
+                },
+                late -> late.session().close());
+    }
+
+    private <T> T bounded(Duration limit, Call<T> call, Consumer<T> late) throws SQLException {
+        return BoundedCall.ask(task -> threads.start("coordkit-xa-connect-" + database, task), limit, call, late);
     }
 
     String database() {

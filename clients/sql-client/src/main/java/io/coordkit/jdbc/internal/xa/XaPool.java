@@ -3,19 +3,21 @@ package io.coordkit.jdbc.internal.xa;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.NoSuchElementException;
-import org.apache.commons.pool2.BasePooledObjectFactory;
-import org.apache.commons.pool2.PooledObject;
-import org.apache.commons.pool2.impl.DefaultPooledObject;
-import org.apache.commons.pool2.impl.GenericObjectPool;
-import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The connection pool for the branches of one coordinator or participant in one database. Checks a connection before
  * its next use. The check takes a round trip, so it is left out for a connection that was used a moment ago, if the
- * begin of a branch shows a lost connection as well. After such a loss, all idle connections are checked. Thread-safe.
+ * begin of a branch shows a lost connection as well. After such a loss, all idle connections are checked.
+ *
+ * <p>Only a borrower opens or checks connections, and only while it has time left. Commons Pool cannot promise that: it
+ * replaces a discarded connection on the thread that discards it. Thread-safe.
  *
  * @param <C> a connection, with what the protocol of its database knows about it
  */
@@ -23,10 +25,21 @@ public final class XaPool<C extends XaPool.Member> {
     /** How long a connection counts as working after its last use. */
     private static final Duration FRESH = Duration.ofMillis(500);
 
-    private final String database;
-    private final GenericObjectPool<C> pool;
+    private final XaConnector connector;
+    private final XaConnector.Work<C> setUp;
+    private final int maxConnections;
+    private final Duration maxWait;
+
+    /** Each borrower has a permit, until it gives its connection back or discards it. */
+    private final Semaphore places;
+
+    /** The connection that was used last comes first. */
+    private final Deque<Idle<C>> idle = new ConcurrentLinkedDeque<>();
+
     /** When a connection was last found to be unusable. */
-    private volatile Instant lastLoss = Instant.EPOCH;
+    private volatile long lastLoss = System.nanoTime();
+
+    private volatile boolean isClosed;
 
     /** A connection in the pool. */
     public interface Member {
@@ -36,108 +49,118 @@ public final class XaPool<C extends XaPool.Member> {
         boolean startShowsLoss();
     }
 
+    private record Idle<C>(C connection, long since) {}
+
     /**
      * @param setUp makes a new connection ready for branches
      * @param maxWait the longest wait for a free connection
      */
     public XaPool(XaConnector connector, XaConnector.Work<C> setUp, int maxConnections, Duration maxWait) {
-        this.database = connector.database();
-        GenericObjectPoolConfig<C> config = new GenericObjectPoolConfig<>();
-        config.setMaxTotal(maxConnections);
-        config.setMaxIdle(maxConnections);
-        config.setMaxWait(maxWait);
-        config.setTestOnBorrow(true);
-        config.setJmxEnabled(false);
-        pool = new GenericObjectPool<>(new Factory(connector, setUp), config);
-    }
-
-    private final class Factory extends BasePooledObjectFactory<C> {
-        private final XaConnector connector;
-        private final XaConnector.Work<C> setUp;
-
-        Factory(XaConnector connector, XaConnector.Work<C> setUp) {
-            this.setUp = setUp;
-            this.connector = connector;
-        }
-
-        @Override
-        public C create() throws SQLException {
-            XaSession session = connector.connect();
-            try {
-                return setUp.run(session);
-            } catch (SQLException | RuntimeException e) {
-                session.close();
-                throw e;
-            }
-        }
-
-        @Override
-        public PooledObject<C> wrap(C connection) {
-            return new DefaultPooledObject<>(connection);
-        }
-
-        @Override
-        public boolean validateObject(PooledObject<C> pooled) {
-            return isFresh(pooled) || pooled.getObject().session().isValid();
-        }
-
-        private boolean isFresh(PooledObject<C> pooled) {
-            return pooled.getObject().startShowsLoss()
-                    && pooled.getIdleDuration().compareTo(FRESH) < 0
-                    && pooled.getLastReturnInstant().isAfter(lastLoss);
-        }
-
-        @Override
-        public void destroyObject(PooledObject<C> pooled) {
-            pooled.getObject().session().close();
-        }
+        this.connector = connector;
+        this.setUp = setUp;
+        this.maxConnections = maxConnections;
+        this.maxWait = maxWait;
+        this.places = new Semaphore(maxConnections);
     }
 
     /**
-     * Returns a connection for one branch.
+     * Returns a connection for one branch. Pass it exactly once to {@link #giveBack} or {@link #discard}.
      *
+     * @param timeLeft the rest of the transaction's timeout. The check of one connection can take 2 s longer
      * @throws TxnException if no connection becomes free in time, or none can be opened
      */
-    public C borrow() {
+    public C borrow(Supplier<Duration> timeLeft) {
+        if (!places.tryAcquire()) {
+            awaitPlace(timeLeft.get());
+        }
+        boolean isLent = false;
         try {
-            return pool.borrowObject();
+            C connection = idleOrNew(timeLeft);
+            isLent = true;
+            return connection;
+        } catch (TxnException e) {
+            throw e;
+        } catch (SQLException | RuntimeException e) { // drivers throw both
+            throw new TxnException(Kind.UNREACHABLE, noConnection() + " could be opened: " + e.getMessage(), e);
+        } finally {
+            if (!isLent) {
+                places.release();
+            }
+        }
+    }
+
+    private void awaitPlace(Duration timeLeft) {
+        Duration wait = timeLeft.compareTo(maxWait) < 0 ? timeLeft : maxWait;
+        try {
+            if (!places.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new TxnException(
+                        Kind.UNREACHABLE,
+                        noConnection() + " became free within " + wait + ": all " + maxConnections
+                                + " are in use. Raise maxConnections or shorten transactions",
+                        null);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TxnException(
-                    Kind.UNREACHABLE, "Interrupted while waiting for a connection to database '" + database + "'", e);
-        } catch (NoSuchElementException e) {
-            throw new TxnException(
                     Kind.UNREACHABLE,
-                    "No connection to database '" + database + "' became free within " + pool.getMaxWaitDuration()
-                            + ": all " + pool.getMaxTotal() + " are in use. Raise maxConnections or shorten"
-                            + " transactions",
-                    e);
-        } catch (TxnException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new TxnException(
-                    Kind.UNREACHABLE,
-                    "No connection to database '" + database + "' could be opened: " + e.getMessage(),
+                    "Interrupted while waiting for a connection to database '" + connector.database() + "'",
                     e);
         }
     }
 
+    private String noConnection() {
+        return "No connection to database '" + connector.database() + "'";
+    }
+
+    private C idleOrNew(Supplier<Duration> timeLeft) throws SQLException {
+        while (true) {
+            Duration left = timeLeft.get();
+            if (isClosed) {
+                throw new SQLException("its pool is closed");
+            } else if (left.isZero()) {
+                throw new SQLTimeoutException("no time is left");
+            }
+            Idle<C> next = idle.pollFirst();
+            if (next == null) {
+                return connector.connect(left, setUp);
+            } else if (isFresh(next) || next.connection().session().isValid()) {
+                return next.connection();
+            }
+            next.connection().session().close();
+        }
+    }
+
+    private boolean isFresh(Idle<C> next) {
+        return next.connection().startShowsLoss()
+                && System.nanoTime() - next.since() < FRESH.toNanos()
+                && next.since() - lastLoss > 0;
+    }
+
     public void giveBack(C connection) {
-        pool.returnObject(connection);
+        idle.addFirst(new Idle<>(connection, System.nanoTime()));
+        places.release();
+        if (isClosed) {
+            closeIdle();
+        }
     }
 
     /** Closes a connection that must not be used again. */
     public void discard(C connection) {
-        lastLoss = Instant.now();
-        try {
-            pool.invalidateObject(connection);
-        } catch (Exception e) {
-            connection.session().close();
-        }
+        lastLoss = System.nanoTime();
+        connection.session().close();
+        places.release();
     }
 
     /** Closes idle connections at once. Connections that are in use are closed when they are given back. */
     public void close() {
-        pool.close();
+        isClosed = true;
+        places.release(); // a waiting borrower fails, and leaves this permit to the next one
+        closeIdle();
+    }
+
+    private void closeIdle() {
+        for (Idle<C> next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
+            next.connection().session().close();
+        }
     }
 }

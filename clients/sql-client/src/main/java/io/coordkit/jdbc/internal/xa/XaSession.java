@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     private final XAConnection physical;
     private final XAResource xa;
     private final Overruns overruns;
+    private final int answerMillis;
     private final boolean sourceHasLimit;
     private volatile boolean isBroken;
 
@@ -32,6 +34,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         this.physical = physical;
         this.xa = physical.getXAResource();
         this.overruns = overruns;
+        this.answerMillis = Math.toIntExact(limit.toMillis());
         this.sourceHasLimit = sourceHasLimit;
     }
 
@@ -80,6 +83,19 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         return run(null, call);
     }
 
+    /** Calls of the driver. */
+    @FunctionalInterface
+    public interface Calls {
+        void run() throws XAException, SQLException;
+    }
+
+    /** Makes calls that wait at most this long for each answer. If they fail, close the connection. */
+    public void within(Duration limit, Calls calls) throws XAException, SQLException {
+        connection().setNetworkTimeout(Runnable::run, (int) Math.min(answerMillis, limit.toMillis() + 1));
+        calls.run();
+        connection().setNetworkTimeout(Runnable::run, answerMillis);
+    }
+
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         overruns.watch(this);
@@ -99,7 +115,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     public boolean isValid() {
         try {
             return !isBroken && connection().isValid(VALIDATION_SECONDS);
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
             return false;
         }
     }
@@ -118,7 +134,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     public void close() {
         try {
             physical.close();
-        } catch (SQLException e) {
+        } catch (SQLException | RuntimeException e) {
             // The connection is not used again.
         }
     }
