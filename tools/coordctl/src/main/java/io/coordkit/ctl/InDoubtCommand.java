@@ -1,5 +1,6 @@
 package io.coordkit.ctl;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.Detail;
 import io.coordkit.console.internal.PreparedSection;
@@ -19,6 +20,11 @@ import picocli.CommandLine.Command;
 final class InDoubtCommand implements Subcommand {
     @Override
     public int run(Invocation call) {
+        if (!call.application().has(TxnStores.TWO_PHASE)) {
+            throw new ConfigurationException(
+                    "in-doubt needs the settings coordkit.two-phase.log and"
+                            + " coordkit.two-phase.databases. If the application uses two-phase commit, name its file with --config");
+        }
         PreparedSection section = new PreparedSection(List.of(TxnStores.desk(call, TxnStores.TWO_PHASE)));
         List<CoordException> failures = new ArrayList<>();
         List<Detail> branches = section.branches(failure -> failures.add(failure.getValue()));

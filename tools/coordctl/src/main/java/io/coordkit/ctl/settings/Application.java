@@ -32,6 +32,10 @@ public final class Application {
 
     private static final Pattern BEAN = Pattern.compile("app:[^@:/]+");
 
+    /** Addresses as other tools take them. Commands for transactions would silently use the settings instead. */
+    private static final Pattern FOREIGN_ADDRESS =
+            Pattern.compile("(?i)(postgres|mysql|mariadb).*|(?!(jdbc|file|memory|app):|[\\w+.-]+://).+");
+
     private final Sources sources;
     private final Set<String> keys = new TreeSet<>();
     private final @Nullable String uri;
@@ -95,6 +99,10 @@ public final class Application {
         Sources sources = ConfigFiles.load(
                 files.isEmpty() ? named : files, List.of(new Source(assigned, false), new Source(variables, true)));
         String address = (uri == null ? variables.getOrDefault("COORDCTL_URI", "") : uri).strip();
+        if (FOREIGN_ADDRESS.matcher(address).matches()) {
+            throw new ConfigurationException("--uri or COORDCTL_URI must be written as in the settings, such as"
+                    + " jdbc:postgresql://host/database, jdbc:mysql://host/database, redis://host or file:/directory");
+        }
         return new Application(sources, address.isEmpty() ? null : address);
     }
 
