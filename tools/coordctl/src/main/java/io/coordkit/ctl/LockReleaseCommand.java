@@ -1,7 +1,13 @@
 package io.coordkit.ctl;
 
+import io.coordkit.ConfigurationException;
+import io.coordkit.CoordException;
 import io.coordkit.console.internal.LockSection;
 import io.coordkit.console.internal.Order;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.redis.internal.RedisFailure;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,6 +22,9 @@ import picocli.CommandLine.Option;
                     + " lock only after that, or when the time left is over."
         })
 final class LockReleaseCommand implements Subcommand {
+    /** The words for a missing right differ between the versions of Redis, and inside a script. */
+    private static final Pattern NO_RIGHT_IN_REDIS = Pattern.compile("NOPERM|ACL failure|user executing the script");
+
     @Mixin
     final LockName lock = new LockName();
 
@@ -41,6 +50,23 @@ final class LockReleaseCommand implements Subcommand {
         LockSection locks = LockName.section(call);
         String action = now ? LockSection.RELEASE_NOW : LockSection.RELEASE;
         String seen = token == null ? "" : token.toString();
-        return call.printer().act(locks, new Order(action, lock.key(locks), seen, call.operator(), reason));
+        try {
+            return call.printer().act(locks, new Order(action, lock.key(locks), seen, call.operator(), reason));
+        } catch (CoordException e) {
+            String refusal = refusal(e).orElseThrow(() -> e);
+            throw new ConfigurationException(
+                    "The store has refused to release lock '" + lock.name + "': " + refusal
+                            + ". Use the primary server, and an account that may write",
+                    e);
+        }
+    }
+
+    /** Returns the store's words if it forbids the write. The library reports this as an unreachable store. */
+    private static Optional<String> refusal(CoordException failure) {
+        return Failure.of(failure).isForbidden()
+                ? Optional.of(Failure.reason(failure))
+                : Optional.ofNullable(failure.getCause())
+                        .map(RedisFailure::reason)
+                        .filter(NO_RIGHT_IN_REDIS.asPredicate());
     }
 }

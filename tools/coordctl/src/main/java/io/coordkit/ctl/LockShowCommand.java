@@ -13,6 +13,7 @@ final class LockShowCommand implements Subcommand {
     @Override
     public int run(Invocation call) throws InterruptedException {
         LockSection locks = LockName.section(call);
-        return call.printer().show(locks, lock.key(locks));
+        String asKind = lock.kind == null ? "" : " with the kind " + lock.kind.label();
+        return call.printer().show(locks, lock.key(locks), "Lock '" + lock.name + "' is not held" + asKind);
     }
 }

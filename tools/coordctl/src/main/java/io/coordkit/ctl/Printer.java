@@ -60,9 +60,14 @@ final class Printer {
 
     /** Prints everything about one row. */
     int show(Section section, String key) throws InterruptedException {
+        return show(section, key, section.title() + ": '" + key + "' was not found");
+    }
+
+    /** As {@link #show(Section, String)}, with the message for a row that does not exist. */
+    int show(Section section, String key, String ifMissing) throws InterruptedException {
         Optional<Detail> found = section.show(key);
         if (found.isEmpty()) {
-            terminal.message(section.title() + ": '" + key + "' was not found");
+            terminal.message(ifMissing);
             return Exit.NOT_FOUND;
         }
         Detail detail = found.get();

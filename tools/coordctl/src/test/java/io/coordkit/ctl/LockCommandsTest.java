@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The commands {@code lock ls}, {@code show} and {@code release} on every store. */
@@ -120,6 +121,30 @@ class LockCommandsTest {
             read(operator, "lock", "release", "sku:1", "--reason=x", "--now").expect(Exit.DONE);
             assertThat(kit.locks().admin().inspect("sku:1")).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REDIS", "POSTGRESQL"})
+    void release_withAnAccountThatOnlyReads_isAWrongSetting(Kind kind) throws Exception {
+        TestStore store = TestStore.of(kind, Servers.shared());
+        try (Coordkit kit = start(store, Servers.shared())) {
+            kit.locks().mutex("report").acquire(WAIT);
+
+            Ctl run = read(settings(store, store.reader().call()), "lock", "release", "report", "--reason=x");
+
+            assertThat(run.expect(Exit.CALLED_WRONGLY).err())
+                    .contains("may write")
+                    .doesNotContain("did not answer");
+        }
+    }
+
+    @Test
+    void show_ofAFreeLock_usesTheGivenName() {
+        TestStore store = TestStore.of(Kind.REDIS, Servers.shared());
+
+        Ctl run = read(settings(store, store.uri()), "lock", "show", "sku:1");
+
+        assertThat(run.expect(Exit.NOT_FOUND).err()).contains("Lock 'sku:1' is not held");
     }
 
     /** Also prints how long the first page and all pages take. */
