@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Prints rows as they arrive, as a table or as one JSON array with a row on each line. A column becomes wider when a
@@ -16,6 +17,10 @@ final class Listing {
     static final String ATTENTION = "attention";
 
     private static final int WIDEST = 60;
+
+    /** Chinese, Japanese and Korean characters. A terminal gives each of them two columns. */
+    private static final Pattern WIDE =
+            Pattern.compile("[\\u2e80-\\ua4cf\\uac00-\\ud7a3\\uf900-\\ufaff\\uff01-\\uff60]");
 
     private final Terminal terminal;
     private final Format format;
@@ -78,15 +83,18 @@ final class Listing {
 
     private void widen(List<String> cells) {
         for (int i = 0; i < widths.length; i++) {
-            widths[i] = Math.max(widths[i], Math.min(WIDEST, cells.get(i).length()));
+            widths[i] = Math.max(widths[i], Math.min(WIDEST, width(cells.get(i))));
         }
+    }
+
+    private static int width(String cell) {
+        return cell.length() + (int) WIDE.matcher(cell).results().count();
     }
 
     private void print(List<String> cells) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < cells.size() - 1; i++) {
-            line.append(cells.get(i))
-                    .append(" ".repeat(2 + Math.max(0, widths[i] - cells.get(i).length())));
+            line.append(cells.get(i)).append(" ".repeat(2 + Math.max(0, widths[i] - width(cells.get(i)))));
         }
         terminal.line(line + cells.get(cells.size() - 1));
     }

@@ -56,6 +56,13 @@ class OutputTest {
     }
 
     @Test
+    void table_givesChineseCharactersTwoColumns() throws InterruptedException {
+        list(Format.TABLE, out, 2, "订单:1", "sku:1");
+
+        assertThat(out.toString(UTF_8)).isEqualTo("NAME    AGE\n订单:1  1m30s\nsku:1   1m30s\n");
+    }
+
+    @Test
     void anyName_staysTextInTables_andIsExactInJson() throws InterruptedException {
         Random random = new Random(TestSize.seed(OutputTest.class));
         List<String> pieces = List.of(
