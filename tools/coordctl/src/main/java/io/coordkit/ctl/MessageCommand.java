@@ -41,6 +41,7 @@ final class MessageCommand {
         @Option(
                 names = "--state",
                 paramLabel = "S",
+                completionCandidates = Candidates.MessageStates.class,
                 description = "attention (has failed, and blocks its key) or skipped.")
         private String state = "";
 

@@ -34,6 +34,7 @@ final class SagaCommand {
         @Option(
                 names = "--state",
                 paramLabel = "S",
+                completionCandidates = Candidates.SagaStates.class,
                 description =
                         "attention (needs an operator), unfinished, running, compensating, completed, compensated or abandoned.")
         private String state = "";

@@ -24,6 +24,7 @@ final class TxnCommand {
         @Option(
                 names = "--state",
                 paramLabel = "S",
+                completionCandidates = Candidates.TxnStates.class,
                 description = "attention (needs an operator), unfinished, committing, aborting, committed or aborted.")
         private String state = "";
 

@@ -21,6 +21,7 @@ final class TxnStores {
     @Option(
             names = "--log",
             paramLabel = "tcc|two-phase",
+            completionCandidates = Candidates.Logs.class,
             description = "Use only this log, if the application has two.")
     private @Nullable String only;
 

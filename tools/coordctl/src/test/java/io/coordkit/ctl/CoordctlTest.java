@@ -65,13 +65,30 @@ class CoordctlTest {
         }
     }
 
-    @Test
-    void completion_offersCommandsInBash(@TempDir Path folder) throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "lock ru, run",
+        "txn ls -o j, json",
+        "schema --for p, postgresql",
+        "txn ls --state at, attention",
+        "saga ls --state r, running",
+        "message ls --state s, skipped",
+        "txn show --log tw, two-phase"
+    })
+    void completion_offersCommandsAndValuesInBash(String typed, String offered, @TempDir Path folder)
+            throws IOException {
         Files.writeString(folder.resolve("script"), Ctl.run("completion").out());
-        String complete = "source ./script; COMP_WORDS=(coordctl lock ru); COMP_CWORD=2; COMP_LINE='coordctl lock ru';"
-                + " _complete_coordctl; echo \"${COMPREPLY[@]}\"";
+        String complete = "source ./script; COMP_LINE='coordctl " + typed + "'; COMP_WORDS=($COMP_LINE);"
+                + " COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _complete_coordctl; echo \"${COMPREPLY[@]}\"";
         try (CtlProcess bash = CtlProcess.start(List.of("bash", "-c", complete), folder, Map.of())) {
-            assertThat(bash.awaitEnd().out()).isEqualTo("run\n");
+            assertThat(bash.awaitEnd().out()).isEqualTo(offered + "\n");
         }
+    }
+
+    @Test
+    void completion_changesNoOptionOfZsh() {
+        assertThat(Ctl.run("completion").out().lines())
+                .filteredOn(line -> line.strip().startsWith("setopt"))
+                .isEmpty();
     }
 }
