@@ -218,6 +218,22 @@ abstract class TransactionsContract extends RunningApplication {
     }
 
     @Test
+    void idThatCannotBeStored_preventsTheCommitWithoutTheWork() {
+        in(
+                PROPAGATION_REQUIRED,
+                status -> database().execute("ALTER TABLE coordkit_inbox ADD CHECK (receiver <> 'refused')"));
+
+        assertThatThrownBy(() -> in(PROPAGATION_REQUIRED, status -> {
+                    save("unreceived");
+                    assertThatThrownBy(() -> outbox().inbox("refused").once("m4", connection -> {}))
+                            .isInstanceOf(SQLException.class);
+                }))
+                .hasMessageContaining("rollback-only");
+
+        assertThat(isSaved("unreceived")).isFalse();
+    }
+
+    @Test
     void checkedExceptionOfSend_preventsTheCommitWithoutTheMessage() {
         in(
                 PROPAGATION_REQUIRED,

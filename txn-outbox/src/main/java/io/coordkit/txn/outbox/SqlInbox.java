@@ -83,6 +83,15 @@ record SqlInbox(String receiver, OutboxTables tables, Transactions transactions,
     /** Stores the id, and returns what an earlier call has stored. Empty for the first call. */
     private Optional<Seen> earlier(Statements sql, List<Object> key) throws SQLException {
         Transactions.require(sql.connection(), "inbox.once");
+        try {
+            return store(sql, key);
+        } catch (SQLException e) {
+            transactions.failed(sql.connection(), e);
+            throw e;
+        }
+    }
+
+    private Optional<Seen> store(Statements sql, List<Object> key) throws SQLException {
         String insert = "INSERT INTO " + tables.inbox() + " (receiver, id, seen, expires_ms) VALUES (?, ?, 1, "
                 + sql.dialect().nowMillis() + " + " + retention.toMillis() + ")";
         if (sql.dialect().insertOrCount(sql, new CountedRows(tables.inbox(), KEY, "seen", insert), key, key)) {
