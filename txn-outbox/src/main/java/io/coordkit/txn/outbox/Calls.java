@@ -6,6 +6,8 @@ import io.coordkit.internal.Secrets;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.internal.TxnCommands;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,9 +78,10 @@ final class Calls {
                 return true;
             });
         } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
-            String error = describe(e);
+            Throwable failure = printable(e);
+            String error = describe(failure);
             if (batch.end(error)) {
-                failed(stored, error, e);
+                failed(stored, error, failure);
             }
             return;
         }
@@ -90,6 +93,17 @@ final class Calls {
             parts.observer()
                     .on(new Events.MessageDelivered(
                             name, stored.id(), stored.failures() + 1, Duration.ofNanos(now - began), sinceSent));
+        }
+    }
+
+    /** Replaces an exception whose {@code getMessage} fails. Its attempt must count, or it is repeated without a wait. */
+    private static Throwable printable(Throwable failure) {
+        try {
+            failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
+            return failure;
+        } catch (RuntimeException e) {
+            return new IllegalStateException(
+                    "The destination has thrown a " + failure.getClass().getName() + " that cannot be printed", e);
         }
     }
 

@@ -93,7 +93,7 @@ final class Housekeeping {
                 task.run();
             }
             failing.remove(what);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) { // without this thread, tables would grow and gauges freeze
             if (!isStopped() && failing.add(what)) {
                 log.warn("The outbox could not {}: {}. It keeps trying", what, LogText.brief(e));
             }

@@ -88,6 +88,53 @@ class MishapsTest {
     }
 
     @Test
+    void exceptionWithABrokenMessage_countsAsAFailure() throws Exception {
+        try (Outbox outbox = SqlOutbox.builder(Database.H2.shared()).open()) {
+            String id = outbox.inTransaction(connection -> outbox.send("unprintable", null, new byte[0]));
+            AtomicInteger calls = new AtomicInteger();
+            outbox.deliverTo("unprintable", message -> {
+                calls.incrementAndGet();
+                throw new UnprintableException();
+            });
+
+            Patiently.await(
+                    "the failure or a repeat",
+                    PATIENCE,
+                    () -> calls.get() > 1
+                            || outbox.admin().show(id).orElseThrow().failures() > 0);
+            assertThat(outbox.admin().show(id).orElseThrow().lastError()).contains("UnprintableException");
+        }
+    }
+
+    private static final class UnprintableException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String getMessage() {
+            throw new IllegalStateException("the response is closed");
+        }
+    }
+
+    @Test
+    void errorInAMeasurement_doesNotEndTheHousekeeping() {
+        AtomicInteger queries = new AtomicInteger();
+        try (HikariDataSource pool = Database.pool(Database.H2.create(), any -> {});
+                Outbox outbox = SqlOutbox.builder(Proxies.preparing(pool, sql -> {
+                            if (sql.contains("GROUP BY destination") && queries.incrementAndGet() == 1) {
+                                throw new OutOfMemoryError("a request has filled the heap");
+                            }
+                            return sql;
+                        }))
+                        .inboxRetention(Duration.ofSeconds(1))
+                        .observer(event -> {})
+                        .open()) {
+            outbox.deliverTo("mail", message -> {});
+
+            Patiently.await("the next measurement", PATIENCE, () -> queries.get() >= 2);
+        }
+    }
+
+    @Test
     void oneSlowMeasurement_doesNotPostponeTheNext() {
         AtomicInteger measured = new AtomicInteger();
         try (HikariDataSource pool = Database.pool(Database.H2.create(), any -> {});
