@@ -23,6 +23,14 @@ public interface FrameworkTransactions {
      */
     void afterCommit(Runnable action);
 
+    /**
+     * Refuses the connection of this thread's transaction after its commit or rollback. Listeners can still use that
+     * connection, but nothing commits their writes.
+     *
+     * @throws IllegalStateException if the connection is such a one
+     */
+    void requireNotEnded(DataSource source, Connection connection);
+
     /** Prevents the commit of this thread's transaction on the data source, if the connection belongs to it. */
     void markRollbackOnly(DataSource source, Connection connection);
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,11 +104,13 @@ abstract class TransactionsContract extends RunningApplication {
                 @Override
                 public void afterCommit() {
                     assertRefused("transaction");
+                    assertEndedConnectionIsRefused();
                 }
 
                 @Override
                 public void afterCompletion(int outcome) {
                     mistakes.add(catchThrowable(() -> {
+                        assertEndedConnectionIsRefused();
                         in(PROPAGATION_REQUIRED, joined -> assertRefused("transaction"));
                         in(PROPAGATION_REQUIRES_NEW, fresh -> sendAndStart("listener-" + commits));
                     }));
@@ -120,6 +123,17 @@ abstract class TransactionsContract extends RunningApplication {
 
         assertThat(mistakes).containsOnlyNulls();
         assertRuns("listener-" + commits);
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    private void assertEndedConnectionIsRefused() {
+        Connection ended = DataSourceUtils.getConnection(bean(DataSource.class));
+        List<ThrowingCallable> calls = List.of(
+                () -> outbox().send(ended, "ended", null, new byte[0]),
+                () -> sagas().start(ended, checkout(), "ended", ""),
+                () -> bean(Inbox.class).once(ended, "ended", same -> {}));
+        calls.forEach(
+                call -> assertThatIllegalStateException().isThrownBy(call).withMessageContaining("BEFORE_COMMIT"));
     }
 
     @Test

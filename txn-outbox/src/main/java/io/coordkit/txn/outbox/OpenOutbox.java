@@ -71,7 +71,7 @@ final class OpenOutbox implements Outbox {
         String id = ids.v7().toString();
         Key stored = key == null ? Key.ofKeyless(id) : Key.of(key);
         requireOpen();
-        Transactions.require(connection, "outbox.send");
+        transactions.require(connection, "outbox.send");
         Statements statements = new Statements(connection, tables.dialect());
         try {
             sql.write(statements, id, destination, stored, LogContext.currentTrace(), message);

@@ -82,7 +82,7 @@ record SqlInbox(String receiver, OutboxTables tables, Transactions transactions,
 
     /** Stores the id, and returns what an earlier call has stored. Empty for the first call. */
     private Optional<Seen> earlier(Statements sql, List<Object> key) throws SQLException {
-        Transactions.require(sql.connection(), "inbox.once");
+        transactions.require(sql.connection(), "inbox.once");
         try {
             return store(sql, key);
         } catch (SQLException e) {

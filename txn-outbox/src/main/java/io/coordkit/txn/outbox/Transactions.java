@@ -43,7 +43,8 @@ final class Transactions {
                 .toList();
     }
 
-    static void require(Connection connection, String method) throws SQLException {
+    void require(Connection connection, String method) throws SQLException {
+        frameworks.forEach(framework -> framework.requireNotEnded(source, connection));
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(method + " needs a transaction, but the connection is in auto-commit mode."
                     + " Call setAutoCommit(false), or use outbox.inTransaction");

@@ -120,10 +120,9 @@ final class StandardSagas implements Sagas {
             Optional<Connection> current =
                     framework.isPresent() ? framework.get().connection(source) : Optional.empty();
             SagaRun run = startIn(
-                    current.orElseThrow(
-                            () -> new IllegalStateException(
-                                    "Saga '" + LogText.brief(id) + "' cannot start,"
-                                            + " because this thread has no transaction on the data source of the sagas. Begin one, or call start")),
+                    current.orElseThrow(() -> new IllegalStateException("Saga '" + LogText.brief(id) + "' cannot start,"
+                            + " because this thread has no transaction of Spring on the data source of the sagas."
+                            + " Begin one, or call start(connection, ...)")),
                     definition,
                     id,
                     input);
@@ -137,6 +136,7 @@ final class StandardSagas implements Sagas {
 
     private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
         SagaRow row = newRow(planOf(definition), definition, id, input);
+        framework.ifPresent(found -> found.requireNotEnded(source, transaction));
         if (transaction.getAutoCommit()) {
             throw new IllegalStateException("Saga '" + id + "' cannot start in the connection's transaction, because it"
                     + " has auto-commit. Switch that off, or call start without a connection");

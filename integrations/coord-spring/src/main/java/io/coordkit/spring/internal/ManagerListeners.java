@@ -2,9 +2,11 @@ package io.coordkit.spring.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -42,12 +44,27 @@ public final class ManagerListeners implements BeanPostProcessor {
     private static final class Marker implements TransactionExecutionListener {
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-            if (failure == null
-                    && execution.isNewTransaction()
+            if (failure == null) {
+                withConnection(execution, holder -> OpenTransaction.mark(holder, execution.isReadOnly()));
+            }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
+            withConnection(execution, OpenTransaction::unmark);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+            withConnection(execution, OpenTransaction::unmark);
+        }
+
+        private static void withConnection(TransactionExecution execution, Consumer<ConnectionHolder> action) {
+            if (execution.isNewTransaction()
                     && execution instanceof DefaultTransactionStatus status
                     && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
                     && jdbc.hasConnectionHolder()) {
-                OpenTransaction.mark(jdbc.getConnectionHolder(), execution.isReadOnly());
+                action.accept(jdbc.getConnectionHolder());
             }
         }
     }

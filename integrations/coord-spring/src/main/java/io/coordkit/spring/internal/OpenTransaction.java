@@ -48,11 +48,34 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
         if (TransactionSynchronizationManager.getResource(StepTransactions.key(source))
                         instanceof ConnectionHolder holder
                 && TransactionSynchronizationManager.hasResource(new OpenTransaction(holder))
-                && DataSourceUtils.getTargetConnection(holder.getConnection())
-                        .equals(DataSourceUtils.getTargetConnection(connection))) {
+                && holds(holder, connection)) {
             holder.setRollbackOnly();
             register(new Veto(holder));
         }
+    }
+
+    private static boolean holds(ConnectionHolder holder, Connection connection) {
+        return DataSourceUtils.getTargetConnection(holder.getConnection())
+                .equals(DataSourceUtils.getTargetConnection(connection));
+    }
+
+    /** The mark while the listeners of an ended transaction run. A manager that is no bean leaves no mark at all. */
+    private record Ended(ConnectionHolder holder) {}
+
+    static void requireNotEnded(DataSource source, Connection connection) {
+        if (TransactionSynchronizationManager.getResource(StepTransactions.key(source))
+                        instanceof ConnectionHolder holder
+                && TransactionSynchronizationManager.hasResource(new Ended(holder))
+                && holds(holder, connection)) {
+            throw new IllegalStateException(
+                    "A message, a saga or the id of an inbox cannot be stored, because the"
+                            + " connection's transaction has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW");
+        }
+    }
+
+    /** Call this when the listeners of the connection's transaction have run. */
+    static void unmark(ConnectionHolder holder) {
+        TransactionSynchronizationManager.unbindResourceIfPossible(new Ended(holder));
     }
 
     /** The manager of JPA ignores the mark of a connection. A rollback to a savepoint removes that mark. */
@@ -97,11 +120,14 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
 
     @Override
     public void afterCommit() {
-        TransactionSynchronizationManager.unbindResourceIfPossible(this);
+        afterCompletion(STATUS_COMMITTED);
     }
 
     @Override
     public void afterCompletion(int status) {
-        TransactionSynchronizationManager.unbindResourceIfPossible(this);
+        // After an unknown outcome, Spring may not call the listener that removes the new mark.
+        if (TransactionSynchronizationManager.unbindResourceIfPossible(this) != null && status != STATUS_UNKNOWN) {
+            TransactionSynchronizationManager.bindResource(new Ended(holder), true);
+        }
     }
 }

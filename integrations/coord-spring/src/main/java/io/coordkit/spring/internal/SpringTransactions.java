@@ -36,6 +36,13 @@ public final class SpringTransactions implements FrameworkTransactions {
     }
 
     @Override
+    public void requireNotEnded(DataSource source, Connection connection) {
+        if (hasJdbc) {
+            OpenTransaction.requireNotEnded(source, connection);
+        }
+    }
+
+    @Override
     public void markRollbackOnly(DataSource source, Connection connection) {
         if (hasJdbc) {
             OpenTransaction.markRollbackOnly(source, connection);
