@@ -1,5 +1,7 @@
 package io.coordkit.internal;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.regex.Pattern;
 
 /**
@@ -57,6 +59,16 @@ public final class LogText {
             return failure.getClass().getSimpleName();
         }
         return brief(message);
+    }
+
+    /** Replaces an exception of the application whose {@code getMessage} fails, so that it can be logged and stored. */
+    public static Throwable printable(Throwable failure) {
+        try {
+            failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
+            return failure;
+        } catch (RuntimeException e) {
+            return new IllegalStateException("The thrown " + failure.getClass().getName() + " cannot be printed", e);
+        }
     }
 
     /** Returns the first line of the text, cut to 300 characters. */

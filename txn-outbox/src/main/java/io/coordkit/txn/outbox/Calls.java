@@ -6,8 +6,6 @@ import io.coordkit.internal.Secrets;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.internal.TxnCommands;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.time.Duration;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -78,7 +76,7 @@ final class Calls {
                 return true;
             });
         } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
-            Throwable failure = printable(e);
+            Throwable failure = LogText.printable(e);
             String error = describe(failure);
             if (batch.end(error)) {
                 failed(stored, error, failure);
@@ -93,17 +91,6 @@ final class Calls {
             parts.observer()
                     .on(new Events.MessageDelivered(
                             name, stored.id(), stored.failures() + 1, Duration.ofNanos(now - began), sinceSent));
-        }
-    }
-
-    /** Replaces an exception whose {@code getMessage} fails. Its attempt must count, or it is repeated without a wait. */
-    private static Throwable printable(Throwable failure) {
-        try {
-            failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
-            return failure;
-        } catch (RuntimeException e) {
-            return new IllegalStateException(
-                    "The destination has thrown a " + failure.getClass().getName() + " that cannot be printed", e);
         }
     }
 

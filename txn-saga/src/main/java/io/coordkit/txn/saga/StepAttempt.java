@@ -187,10 +187,11 @@ final class StepAttempt<I> {
                             && !outside.guarantee().isAnswerRepeated());
         }
         outcome = "failed";
-        String error = LogText.brief(Secrets.hide(failure));
+        Throwable shown = Secrets.hide(LogText.printable(failure));
+        String error = LogText.brief(shown);
         SagaChange change = new SagaChange(row).failed(error);
         if (row.attempts == 0) {
-            log.warn("{}: the call has failed", row, Secrets.hide(failure));
+            log.warn("{}: the call has failed", row, shown);
         }
         // A forbidden statement, such as a commit, would fail each time.
         boolean isHopeless = row.current().kind() == StepList.Kind.LOCAL

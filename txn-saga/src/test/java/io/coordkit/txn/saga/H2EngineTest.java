@@ -66,6 +66,26 @@ class H2EngineTest extends EngineCases {
     }
 
     @Test
+    void anExceptionWithABrokenMessage_countsAsAFailure() throws Exception {
+        Saga<String> saga = Saga.named("broken", 1, Codec.text()).then(SagaStep.local("fail", (step, input) -> {
+            throw new UnprintableException();
+        }));
+        try (Sagas sagas = builder(DATABASE.pool()).maxAttempts(1).open().register(saga)) {
+            assertThat(sagas.start(saga, id, "").await(LONG).needsAttention()).isTrue();
+            assertThat(sagas.admin().show(id).orElseThrow().lastError()).contains("UnprintableException");
+        }
+    }
+
+    private static final class UnprintableException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String getMessage() {
+            throw new IllegalStateException("the response is closed");
+        }
+    }
+
+    @Test
     void aWaitingSaga_takesNoMemory() throws Exception {
         Saga<String> saga = Saga.named("waiting", 1, Codec.text()).then(SagaStep.local("fail", (step, input) -> {
             throw new IllegalStateException("not yet");
