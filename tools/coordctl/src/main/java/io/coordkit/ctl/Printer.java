@@ -19,6 +19,9 @@ import java.util.Optional;
 final class Printer {
     private static final int PAGE = 500;
 
+    /** Fills a screen. Some stores need calls for each row, so a short page comes much sooner. */
+    private static final int FIRST_PAGE = 50;
+
     private final Terminal terminal;
     private final Format format;
 
@@ -41,7 +44,8 @@ final class Printer {
         boolean isCut;
         do {
             long left = limit.rows - listing.printed();
-            Page page = section.list(new Query(filters, after, (int) Math.min(PAGE, left)));
+            Page page =
+                    section.list(new Query(filters, after, (int) Math.min(after.isEmpty() ? FIRST_PAGE : PAGE, left)));
             listing.add(page.rows().stream()
                     .limit(left)
                     .map(row -> values(section, row))
