@@ -3,6 +3,7 @@ package io.coordkit.lock;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.LogText;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.coordkit.observe.CoordEvent.LockForced;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -231,7 +233,10 @@ public final class LockAdmin {
             throw failure.apply(
                     "Lock store " + backendName + " did not answer an admin request within " + ANSWER_TIMEOUT, e);
         } catch (ExecutionException e) {
-            throw failure.apply("Lock store " + backendName + " did not answer an admin request: " + e.getMessage(), e);
+            throw failure.apply(
+                    "Lock store " + backendName + " could not carry out an admin request: "
+                            + LogText.brief(Objects.requireNonNullElse(e.getCause(), e)),
+                    e);
         }
     }
 }

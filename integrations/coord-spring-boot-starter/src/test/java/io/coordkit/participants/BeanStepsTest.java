@@ -252,7 +252,7 @@ class BeanStepsTest {
             }
         }));
         for (Operation operation : List.of(TRY, CONFIRM)) {
-            assertThatThrownBy(() -> calls.call(operation)).hasMessageContaining("Only the try itself may refuse");
+            assertThatThrownBy(() -> calls.call(operation)).hasMessageContaining("Only the step itself may refuse");
             assertThat(calls.call(operation)).isEqualTo(Calls.DONE);
             assertThat(effects(operation)).isOne();
         }

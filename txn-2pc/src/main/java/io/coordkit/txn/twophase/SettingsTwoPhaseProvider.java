@@ -136,7 +136,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         } catch (ClassNotFoundException e) {
             throw new ConfigurationException(
                     PREFIX + ".databases." + name + " needs the class " + type + ": add its JDBC driver to the class"
-                            + " path",
+                            + " path. For coordctl, that is the folder coordctl/lib",
                     e);
         } catch (ReflectiveOperationException e) {
             throw new ConfigurationException(

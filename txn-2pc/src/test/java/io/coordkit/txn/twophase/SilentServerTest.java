@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
@@ -11,19 +12,26 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -120,6 +128,33 @@ class SilentServerTest {
         } finally {
             silence.countDown();
         }
+    }
+
+    @Test
+    void theLastAttemptOfACommit_announcesNoNextOne() throws Exception {
+        BranchEndpoint votesOnly = call -> call.operation() == Operation.TRY
+                ? CompletableFuture.completedStage(new BranchReply.Done())
+                : CompletableFuture.failedStage(new SQLException("down"));
+        PrintStream before = System.err;
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+        try (TwoPhase coordinator = TwoPhaseCoordinator.builder()
+                .log(log)
+                .maxAttempts(2)
+                .participant("stock", votesOnly)
+                .open()) {
+            assertThat(coordinator.begin("last").timeout(PATIENCE).run(tx -> tx.enlist("stock", new byte[0])))
+                    .isInstanceOf(Outcome.Committed.class);
+            Patiently.await(
+                    "the last attempt",
+                    PATIENCE,
+                    () -> !coordinator.admin().needingAttention(1).isEmpty());
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(logged.toString(StandardCharsets.UTF_8))
+                .containsPattern("Transaction last .* attempt 1 .*Next attempt")
+                .doesNotContainPattern("Transaction last .* attempt 2 .*Next attempt");
     }
 
     private static void awaitUnfinished(TwoPhase coordinator, String... gids) {

@@ -143,7 +143,7 @@ final class SecondPhase {
         } else {
             Duration delay = runtime.delay(attempt);
             log.warn(
-                    "Transaction {} branch {} ({}): {} attempt {} got {}. Next attempt in {} ms. Check that the"
+                    "Transaction {} branch {} ({}): {} attempt {} got {}. {}. Check that the"
                             + " participant and its database are up, and that its address and secret are right",
                     transaction.gid(),
                     branch.id(),
@@ -151,7 +151,7 @@ final class SecondPhase {
                     operation(),
                     attempt,
                     Answers.line(reply, failure),
-                    delay.toMillis());
+                    next(attempt, delay));
             repeat(branch, attempt, delay);
         }
     }
@@ -195,7 +195,7 @@ final class SecondPhase {
         Duration delay = runtime.retry().slowest(runtime.random());
         log.error(
                 "Transaction {} branch {} ({}): {} attempt {} was refused, {}: {}. The decision stands. Check the"
-                        + " participant's address, its guard row, and which coordinators are running. Next attempt in {} ms",
+                        + " participant's address, its guard row, and which coordinators are running. {}",
                 transaction.gid(),
                 branch.id(),
                 branch.participant(),
@@ -203,7 +203,7 @@ final class SecondPhase {
                 attempt,
                 refused.code(),
                 refused.reason(),
-                delay.toMillis());
+                next(attempt, delay));
         repeat(branch, attempt, delay);
     }
 
@@ -258,6 +258,12 @@ final class SecondPhase {
                     .scheduler()
                     .schedule(delay, () -> runtime.threads().onLogThread(() -> mark(problems, failures + 1)));
         }
+    }
+
+    private String next(int attempt, Duration delay) {
+        return attempt < runtime.maxAttempts()
+                ? "Next attempt in " + delay.toMillis() + " ms"
+                : "This was the last attempt";
     }
 
     private void repeat(TxnBranch branch, int attempt, Duration delay) {

@@ -90,7 +90,7 @@ public record StepTransactions(PlatformTransactionManager manager, DataSource so
         } catch (RefusedException e) {
             // A callback can also throw this in a confirm, or after the commit.
             throw step.hasWorked()
-                    ? new TxnException("A callback of the transaction has refused. Only the try itself may refuse", e)
+                    ? new TxnException("A callback of the transaction has refused. Only the step itself may refuse", e)
                     : e;
         } catch (RuntimeException e) {
             if (isConflict(e) && !Failure.of(e).isContention()) {

@@ -64,9 +64,9 @@ public final class GuardedCalls {
         }
         return Optional.of(
                 "The participant's connections wait " + (wait.seconds() == 0 ? "without limit" : wait.seconds() + " s")
-                        + " for a locked row. A row that stays locked can delay all branches for that long. Add "
+                        + " for a locked row. A row that stays locked can delay all its calls for that long. Add "
                         + wait.remedy()
-                        + " to the URL of the pool");
+                        + " to the URL of the pool, or set that limit for the account");
     }
 
     /** Runs the work for a call on one of the threads, unless the returned future is cancelled before. */
