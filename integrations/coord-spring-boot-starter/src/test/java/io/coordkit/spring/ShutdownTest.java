@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,12 @@ class ShutdownTest {
             .withConfiguration(AutoConfigurations.of(CoordkitAutoConfiguration.class))
             .withBean("redis", LettuceConnectionFactory.class, ShutdownTest::factory)
             .withPropertyValues("coordkit.locks.uri=app:redis");
+
+    /** Skips the tests if there is no Redis. Inside a context, that would be a failure of its start. */
+    @BeforeEach
+    void startRedis() {
+        Servers.shared().redis();
+    }
 
     private static LettuceConnectionFactory factory() {
         return new LettuceConnectionFactory(LettuceConnectionFactory.createRedisConfiguration(
