@@ -7,6 +7,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.tomcat.jdbc.pool.DataSource;
@@ -18,7 +20,9 @@ import org.apache.tomcat.jdbc.pool.DataSource;
 final class CarelessPool extends DataSource {
     private final LastUser lastUser;
     private final Queue<String> changes = new ConcurrentLinkedQueue<>();
+    private final Set<Connection> lent = ConcurrentHashMap.newKeySet();
     private volatile boolean mayChangeSchema;
+    private volatile boolean isShutDown;
 
     CarelessPool(Account account, LastUser lastUser) {
         this.lastUser = lastUser;
@@ -48,12 +52,33 @@ final class CarelessPool extends DataSource {
         return List.copyOf(changes);
     }
 
+    /**
+     * Ends all connections. Those in use are aborted first. The pool would roll them back, and Connector/J can hang for
+     * ever if that meets {@code isReadOnly} on another thread.
+     */
+    void shutDown() {
+        isShutDown = true;
+        for (Connection connection : lent) {
+            try {
+                connection.abort(Runnable::run);
+            } catch (SQLException | RuntimeException returned) {
+                // Its user has closed it at this moment.
+            }
+        }
+        close(true);
+    }
+
     @Override
     public Connection getConnection() throws SQLException {
         Connection connection = super.getConnection();
+        lent.add(connection);
         try {
+            if (isShutDown) {
+                throw new SQLException("The pool is closed");
+            }
             return watched(connection, lastUser.use(connection, mayChangeSchema));
         } catch (SQLException e) {
+            lent.remove(connection);
             connection.close();
             throw e;
         }
@@ -68,6 +93,7 @@ final class CarelessPool extends DataSource {
                     }
                     if (method.getName().equals("close") && returned.compareAndSet(false, true)) {
                         compare(connection, before);
+                        lent.remove(connection);
                     }
                     try {
                         return method.invoke(connection, arguments);

@@ -45,6 +45,6 @@ final class CarelessSetUp implements SetUp {
 
     @Override
     public void close() {
-        pools.forEach(pool -> pool.close(true));
+        pools.forEach(CarelessPool::shutDown);
     }
 }
