@@ -72,9 +72,12 @@ abstract class GuardCases extends GuardedContract {
         get(participant.act(call(run + "-old", "done")));
         get(participant.compensate(call(run + "-old", "compensated")));
         get(participant.forget("stock", List.of(run + "-recent", run + "-old")));
-        try (SagaEndpoint mail = GuardedSagaParticipant.irreversible(database(), MAIL, (step, text) -> null)
+        // A purge that has begun can end after close. So this participant needs its own name, and a longer retention.
+        ParticipantType<String, Void> other = ParticipantType.of("archive", Codec.text());
+        try (SagaEndpoint archive = GuardedSagaParticipant.irreversible(database(), other, (step, text) -> null)
+                .retention(Duration.ofDays(2000))
                 .open()) {
-            get(mail.forget("mail", List.of(run + "-open")));
+            get(archive.forget("archive", List.of(run + "-open")));
         }
         age(run + "-open", 1000);
         age(run + "-recent", 7);
