@@ -27,6 +27,7 @@ final class GuardTable {
 
     private static final List<String> KEY = List.of("run_id", "step");
     private static final String ONE = " WHERE run_id = ? AND step = ?";
+    private static final String NOT_ENDED = " AND COALESCE(ended_ms, 0) = 0";
 
     private final Table table;
     private final String participant;
@@ -114,12 +115,11 @@ final class GuardTable {
     private int endRows(Statements sql, List<String> runs) throws SQLException {
         List<List<String>> keys = sql.list(
                 row -> List.of(row.getString(1), row.getString(2)),
-                "SELECT run_id, step FROM " + table + ofRuns(runs)
-                        + " AND COALESCE(ended_ms, 0) = 0 ORDER BY run_id, step",
+                "SELECT run_id, step FROM " + table + ofRuns(runs) + NOT_ENDED + " ORDER BY run_id, step",
                 runs,
                 participant);
         for (List<String> key : keys) {
-            sql.update("UPDATE " + table + " SET ended_ms = " + now + ONE, key);
+            sql.update("UPDATE " + table + " SET ended_ms = " + now + ONE + NOT_ENDED, key);
         }
         return keys.size();
     }
