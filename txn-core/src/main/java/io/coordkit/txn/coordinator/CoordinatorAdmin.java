@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.LogText;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnDetails;
@@ -123,7 +124,7 @@ final class CoordinatorAdmin implements TxnAdmin, TxnDesk.Source {
                     .filter(branch -> !branch.acknowledged())
                     .map(BranchProgress::toString)
                     .collect(Collectors.joining("; "));
-            log.warn("Transaction {}: ended by hand, {}; open: {}", gid, reason, open);
+            log.warn("Transaction {}: ended by hand, {}; open: {}", gid, LogText.line(reason), LogText.line(open));
             runtime.log().finishByHand(gid, "ended by hand: " + reason + "; open: " + open);
             phases.stop(gid);
         }

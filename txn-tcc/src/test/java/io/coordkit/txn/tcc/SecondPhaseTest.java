@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Crowd;
@@ -13,6 +14,8 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -22,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
-/** A second phase that is replaced, by another run of its transaction or by another coordinator. */
+/** A second phase that is replaced, by another run of its transaction, another coordinator or an operator. */
 class SecondPhaseTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final BranchEndpoint WILLING = call -> CompletableFuture.completedStage(new BranchReply.Done());
@@ -90,6 +93,22 @@ class SecondPhaseTest {
                     () -> log.status("gid").orElseThrow().state().isFinished());
             assertThat(branches(first)).containsExactly(new TxnDetails.Branch("1", "stock", true, 0, ""));
         }
+    }
+
+    @Test
+    void theReasonOfAnOperator_staysOnOneLineOfTheLog() throws Exception {
+        BranchEndpoint silent =
+                call -> call.operation() == Operation.TRY ? WILLING.call(call) : new CompletableFuture<>();
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        PrintStream before = System.err;
+        System.setErr(new PrintStream(logged, true, UTF_8));
+        try (Tcc tcc = coordinator("first", silent)) {
+            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            tcc.admin().force("gid", true, "repaired\nERROR \u001b[2J");
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(logged.toString(UTF_8)).contains("ended by hand, repaired ERROR \\u001b[2J; open:");
     }
 
     private static List<TxnDetails.Branch> branches(Tcc coordinator) {
