@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.console.internal.LockKind;
 import io.coordkit.console.internal.LockSection;
+import io.coordkit.internal.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,7 +39,7 @@ final class LockName {
             }
         }
         if (held.size() > 1) {
-            throw new IllegalArgumentException("Several locks with the name '" + name + "' are held. Add "
+            throw new IllegalArgumentException("Several locks with the name '" + Secrets.hide(name) + "' are held. Add "
                     + held.stream().map(each -> "--kind " + each.label()).collect(Collectors.joining(" or ")));
         }
         return (held.isEmpty() ? LockKind.MUTEX : held.get(0)).key(name);

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.LockSection;
 import io.coordkit.console.internal.Order;
+import io.coordkit.internal.Secrets;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.redis.internal.RedisFailure;
 import java.util.Optional;
@@ -55,8 +56,8 @@ final class LockReleaseCommand implements Subcommand {
         } catch (CoordException e) {
             String refusal = refusal(e).orElseThrow(() -> e);
             throw new ConfigurationException(
-                    "The store has refused to release lock '" + lock.name + "': " + refusal
-                            + ". Use the primary server, and an account that may write",
+                    "The store has refused to release lock '" + Secrets.hide(lock.name) + "' for this reason: "
+                            + refusal + ". Use the primary server, and an account that may write",
                     e);
         }
     }

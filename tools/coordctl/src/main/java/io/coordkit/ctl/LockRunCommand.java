@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
+import io.coordkit.internal.Secrets;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -108,7 +109,7 @@ final class LockRunCommand implements Subcommand {
         }
         if (acquired.isEmpty()) {
             if (!skipIfBusy) {
-                call.message("Lock '" + name + "' is busy, so the command was not run");
+                call.message("Lock '" + Secrets.hide(name) + "' is busy, so the command was not run");
             }
             return skipIfBusy ? Exit.DONE : Exit.BUSY;
         }

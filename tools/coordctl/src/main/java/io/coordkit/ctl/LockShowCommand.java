@@ -1,6 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.console.internal.LockSection;
+import io.coordkit.internal.Secrets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -14,6 +15,7 @@ final class LockShowCommand implements Subcommand {
     public int run(Invocation call) throws InterruptedException {
         LockSection locks = LockName.section(call);
         String asKind = lock.kind == null ? "" : " with the kind " + lock.kind.label();
-        return call.printer().show(locks, lock.key(locks), "Lock '" + lock.name + "' is not held" + asKind);
+        return call.printer()
+                .show(locks, lock.key(locks), "Lock '" + Secrets.hide(lock.name) + "' is not held" + asKind);
     }
 }

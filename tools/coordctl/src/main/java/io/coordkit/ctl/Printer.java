@@ -64,7 +64,7 @@ final class Printer {
 
     /** Prints everything about one row. */
     int show(Section section, String key) throws InterruptedException {
-        return show(section, key, section.title() + ": '" + key + "' was not found");
+        return show(section, key, section.title() + ": '" + Secrets.hide(key) + "' was not found");
     }
 
     /** As {@link #show(Section, String)}, with the message for a row that does not exist. */

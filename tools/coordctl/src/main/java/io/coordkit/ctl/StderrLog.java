@@ -1,10 +1,13 @@
 package io.coordkit.ctl;
 
+import io.coordkit.internal.Secrets;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.logging.Handler;
 import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
 import java.util.logging.SimpleFormatter;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
@@ -106,8 +109,17 @@ public final class StderrLog implements SLF4JServiceProvider {
 
         @Override
         protected void handleNormalizedLoggingCall(
-                Level level, Marker marker, String pattern, Object[] arguments, @Nullable Throwable failure) {
-            String text = String.valueOf(MessageFormatter.basicArrayFormat(pattern, arguments));
+                Level level,
+                Marker marker,
+                String pattern,
+                Object @Nullable [] arguments,
+                @Nullable Throwable failure) {
+            // A secret ends with its argument. Otherwise a name such as "password=x" would hide the rest of the line.
+            Object[] hidden = Stream.ofNullable(arguments)
+                    .flatMap(Arrays::stream)
+                    .map(argument -> argument instanceof String value ? Secrets.hide(value) : argument)
+                    .toArray();
+            String text = String.valueOf(MessageFormatter.basicArrayFormat(pattern, hidden));
             print(verbose ? level + " " + name + ": " + text : text, failure);
         }
     }

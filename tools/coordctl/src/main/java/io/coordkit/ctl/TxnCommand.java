@@ -3,6 +3,7 @@ package io.coordkit.ctl;
 import io.coordkit.console.internal.Order;
 import io.coordkit.console.internal.Result;
 import io.coordkit.console.internal.TransactionSection;
+import io.coordkit.internal.Secrets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -118,7 +119,7 @@ final class TxnCommand {
                                 gid,
                                 new Result(
                                         Result.Kind.NOT_FOUND,
-                                        "Transaction '" + gid
+                                        "Transaction '" + Secrets.hide(gid)
                                                 + "' is not in this log. To abort it before its decision, coordctl must"
                                                 + " see all logs and databases. Use --config, without --log and --uri"));
             }

@@ -18,6 +18,9 @@ import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,11 +73,15 @@ class LockCommandsTest {
         return Patiently.open(() -> Coordkit.open(CoordkitConfig.fromMap(settings(store, store.uri()))));
     }
 
-    /** A slow machine may miss the short limits for connecting. */
     static Ctl read(Map<String, String> settings, String... arguments) {
-        Ctl run = Ctl.with(settings, arguments);
+        return untilConnected(() -> Ctl.with(settings, arguments));
+    }
+
+    /** A slow machine may miss the short limits for connecting. */
+    private static Ctl untilConnected(Supplier<Ctl> command) {
+        Ctl run = command.get();
         for (int repeats = 0; repeats < 5 && run.code() == Exit.UNREACHABLE; repeats++) {
-            run = Ctl.with(settings, arguments);
+            run = command.get();
         }
         return run;
     }
@@ -135,6 +144,29 @@ class LockCommandsTest {
             assertThat(run.expect(Exit.CALLED_WRONGLY).err())
                     .contains("may write")
                     .doesNotContain("did not answer");
+        }
+    }
+
+    @Test
+    void release_ofANameThatLooksLikeASecret_stillTellsTheResultAndTheReason(@TempDir Path folder) throws Exception {
+        TestStore store = TestStore.of(Kind.REDIS, Servers.shared());
+        String name = "reset-password=4711x";
+        Map<String, String> variables =
+                Map.of("COORDKIT_LOCKS_URI", store.uri(), "COORDKIT_KEY_PREFIX", store.prefix());
+        try (Coordkit kit = start(store, Servers.shared())) {
+            kit.locks().mutex(name).acquire(WAIT);
+            Ctl run = untilConnected(() -> {
+                try (CtlProcess process = CtlProcess.start(
+                        folder, variables, "lock", "release", name, "--now", "--operator=ada", "--reason=it hangs")) {
+                    return process.awaitEnd();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            assertThat(run.expect(Exit.DONE).err()).contains("ada: it hangs").doesNotContain(name);
+            assertThat(run.out()).contains("Lock 'reset-password=***' was taken from");
+            assertThat(read(settings(store, store.uri()), "lock", "show", name).err())
+                    .contains("is not held");
         }
     }
 

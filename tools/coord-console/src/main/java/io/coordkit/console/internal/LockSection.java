@@ -5,6 +5,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.internal.Inspection;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.OpenedLater;
+import io.coordkit.internal.Secrets;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockStatus;
@@ -145,7 +146,7 @@ public final class LockSection implements Section, AutoCloseable {
         }
         String note = note(order);
         Key key = Key.parse(order.key());
-        String subject = "Lock '" + key.name() + "' ";
+        String subject = "Lock '" + Secrets.hide(key.name()) + "' ";
         HeldLock lock = find(key).orElse(null);
         if (lock == null) {
             return new Result(Result.Kind.NOT_FOUND, subject + "is not held");

@@ -2,6 +2,7 @@ package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Secrets;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
 import io.coordkit.txn.internal.TxnCommands;
@@ -143,6 +144,6 @@ public final class MessageSection implements Section {
     }
 
     private static Result result(Kind kind, String id, String text) {
-        return new Result(kind, "Message '" + id + "' " + text);
+        return new Result(kind, "Message '" + Secrets.hide(id) + "' " + text);
     }
 }

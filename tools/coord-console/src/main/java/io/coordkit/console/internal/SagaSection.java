@@ -1,6 +1,7 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.Result.Kind;
+import io.coordkit.internal.Secrets;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
@@ -213,6 +214,6 @@ public final class SagaSection implements Section {
     }
 
     private static Result result(Kind kind, String id, String text) {
-        return new Result(kind, "Saga '" + id + "' " + text);
+        return new Result(kind, "Saga '" + Secrets.hide(id) + "' " + text);
     }
 }

@@ -182,6 +182,6 @@ record TxnActions(TxnLogs logs) {
     }
 
     private static Result result(Kind kind, String gid, String text) {
-        return new Result(kind, "Transaction '" + gid + "' " + text);
+        return new Result(kind, "Transaction '" + Secrets.hide(gid) + "' " + text);
     }
 }

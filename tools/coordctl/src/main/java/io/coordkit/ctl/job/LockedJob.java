@@ -1,5 +1,6 @@
 package io.coordkit.ctl.job;
 
+import io.coordkit.internal.Secrets;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import java.io.IOException;
@@ -129,7 +130,7 @@ public final class LockedJob {
     private String loss() {
         try {
             hold.check();
-            return "Lock '" + hold.name() + "' expires soon, because the store does not renew it";
+            return "Lock '" + Secrets.hide(hold.name()) + "' expires soon, because the store does not renew it";
         } catch (LockLostException e) {
             return String.valueOf(e.getMessage());
         }
