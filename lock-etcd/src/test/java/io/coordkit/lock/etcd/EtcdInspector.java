@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -19,6 +20,8 @@ import io.grpc.stub.ClientCalls;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /** Reads and changes etcd's data directly, without the lock client. */
@@ -31,18 +34,26 @@ final class EtcdInspector implements AutoCloseable {
             .setResponseMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
             .build();
 
+    /** jetcd's own pool can grow at any call. Its new thread would look like one that a lock client has left behind. */
+    private final ExecutorService answers = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
+            .setDaemon(true)
+            .setNameFormat("etcd-inspector")
+            .build());
+
     private final Client client;
     private final ManagedChannel channel;
 
-    private EtcdInspector(Client client, ManagedChannel channel) {
-        this.client = client;
-        this.channel = channel;
+    private EtcdInspector(EtcdServer server) {
+        this.client = Client.builder()
+                .endpoints("http://" + server.address())
+                .executorService(answers)
+                .build();
+        this.channel =
+                ManagedChannelBuilder.forTarget(server.address()).usePlaintext().build();
     }
 
     static EtcdInspector of(EtcdServer server) {
-        return new EtcdInspector(
-                Client.builder().endpoints("http://" + server.address()).build(),
-                ManagedChannelBuilder.forTarget(server.address()).usePlaintext().build());
+        return new EtcdInspector(server);
     }
 
     List<KeyValue> entries(String prefix) {
@@ -103,5 +114,6 @@ final class EtcdInspector implements AutoCloseable {
     public void close() {
         client.close();
         channel.shutdownNow();
+        answers.shutdownNow();
     }
 }
