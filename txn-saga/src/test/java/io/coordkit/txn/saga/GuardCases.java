@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,25 @@ abstract class GuardCases extends GuardedContract {
                     "the old rows are deleted",
                     Duration.ofMinutes(1),
                     () -> storedRuns().size() == rowsLeft);
+        }
+    }
+
+    @Test
+    void theEndOfARun_keepsTheTimeThatAnotherProcessWroteMeanwhile() throws Exception {
+        SagaEndpoint participant = participant();
+        get(participant.act(call(run, "done")));
+        long first = Instant.now().minus(Duration.ofDays(1)).toEpochMilli();
+        try (Connection other = database().getConnection()) {
+            other.setAutoCommit(false);
+            Statements sql = Statements.on(other);
+            sql.update("UPDATE coordkit_saga_guard SET ended_ms = ? WHERE run_id = ?", first, run);
+            CompletionStage<BranchReply> waiting = participant.forget("stock", List.of(run));
+            assertThat(waiting).failsWithin(Duration.ofMillis(300)).withThrowableOfType(TimeoutException.class);
+            other.commit();
+            get(waiting);
+            List<Long> stored =
+                    sql.list(row -> row.getLong(1), "SELECT ended_ms FROM coordkit_saga_guard WHERE run_id = ?", run);
+            assertThat(stored).containsExactly(first);
         }
     }
 
