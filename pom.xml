@@ -592,7 +592,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/${project.artifactId}.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/e350e18e/${project.artifactId}.jar</path>
               </file>
             </oldVersion>
             <parameter>

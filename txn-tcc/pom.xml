@@ -104,21 +104,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes combine.children="append">
-              <!-- japicmp takes this package-private constructor of the release for public. -->
-              <exclude>io.coordkit.txn.tcc.GuardedParticipant#GuardedParticipant(org.jdbi.v3.core.Jdbi,io.coordkit.txn.tcc.Guard,io.coordkit.txn.tcc.ReservationTable,java.util.concurrent.ThreadPoolExecutor,io.coordkit.time.Scheduler)</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

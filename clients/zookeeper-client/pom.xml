@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.coordkit.zookeeper</module.name>
-    <!-- This module is newer than the last release. -->
-    <compatibility.skip>true</compatibility.skip>
   </properties>
 
   <dependencies>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.coordkit.codec</module.name>
-    <compatibility.skip>true</compatibility.skip>
   </properties>
 
   <dependencies>

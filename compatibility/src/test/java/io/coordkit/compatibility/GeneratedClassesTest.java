@@ -22,13 +22,13 @@ import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Test;
 
 /**
- * An application may have generated Java from the released proto file itself. Those classes have the same names as the
- * ones in {@code txn-grpc}, and come first on the class path.
+ * An application may have generated Java from the proto file of the second release. Those classes have the same names
+ * as the ones in {@code txn-grpc}, and come first on the class path.
  */
 class GeneratedClassesTest {
     @Test
     void classesFromTheReleasedProtoFile_workWithTheCurrentModule() throws Exception {
-        var jar = Released.jars().stream()
+        var jar = Released.jars(Released.SECOND).stream()
                 .filter(file -> file.endsWith("txn-grpc.jar"))
                 .findFirst()
                 .orElseThrow();

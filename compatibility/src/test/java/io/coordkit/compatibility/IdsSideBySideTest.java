@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes of the released and the current version issue ids from the same stores. No id is issued twice. */
+/** Processes of two releases and the current version issue ids from the same stores. No id is issued twice. */
 class IdsSideBySideTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
-    private static final int PROCESSES = TestSize.of(2, 4);
+    private static final int PROCESSES = TestSize.of(3, 6);
 
     @TempDir
     private Path directory;
@@ -53,7 +53,7 @@ class IdsSideBySideTest {
                 List<String> arguments =
                         new ArrayList<>(List.of(settings.toString(), ids(i).toString(), Integer.toString(PROCESSES)));
                 arguments.addAll(tags.keySet());
-                String classPath = i % 2 == 0 ? Released.classPath() : System.getProperty("java.class.path");
+                String classPath = Released.classPathInTurn(i);
                 processes.add(
                         ChildJvm.startOn(classPath, IdProcess.class, output(i), arguments.toArray(String[]::new)));
             }

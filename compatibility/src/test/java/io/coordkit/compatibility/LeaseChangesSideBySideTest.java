@@ -39,7 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** This process and one of the last release extend, shorten, inspect and end each other's locks and leases. */
+/** This process and one of a release extend, shorten, inspect and end each other's locks and leases. */
 @Execution(ExecutionMode.CONCURRENT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaseChangesSideBySideTest {
@@ -53,11 +53,15 @@ class LeaseChangesSideBySideTest {
 
     private record Store(String uri, LockClient locks) {}
 
+    String release() {
+        return Released.SECOND;
+    }
+
     @BeforeAll
     void startReleased(@TempDir Path answers) {
         directory = answers;
         released = ChildJvm.startOn(
-                Released.classPath(), LockCommands.class, answers.resolve("output"), answers.toString());
+                Released.classPath(release()), LockCommands.class, answers.resolve("output"), answers.toString());
     }
 
     @AfterAll
@@ -187,7 +191,7 @@ class LeaseChangesSideBySideTest {
         }
     }
 
-    /** The last release has no admin for databases. */
+    /** The second release has no admin for databases. */
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "REDLOCK", "ETCD", "ZOOKEEPER"})
     void releasedAdmin_takesLocksAndLeasesFromACurrentHolder(LockStore store) throws Exception {
@@ -214,7 +218,8 @@ class LeaseChangesSideBySideTest {
         try (Hold hold = revoked.extendedLease()) {
             String taken = revoked.ask(FORCE_RELEASE);
             assertThat(revoked.ask(TRY_ACQUIRE)).isEqualTo(NONE);
-            if (store == LockStore.ETCD) { // the last release revokes no lease there, not even one of its own
+            if (store == LockStore.ETCD && release().equals(Released.SECOND)) {
+                // That release revokes no lease on etcd, not even one of its own.
                 assertThat(taken).isEqualTo(NONE);
                 hold.extend(LONG_LEASE);
             } else {

@@ -12,16 +12,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** The released and the current version respect each other's leases, also after the holder has ended. */
 class LeasesSideBySideTest {
     private final String ofCurrent = "current:" + UUID.randomUUID();
     private final String ofReleased = "released:" + UUID.randomUUID();
 
-    @Test
-    void leaseOfOneVersion_excludesTheOther(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @FieldSource("io.coordkit.compatibility.Released#WITH_JARS")
+    void leaseOfOneVersion_excludesTheOther(String release, @TempDir Path directory) throws Exception {
         List<String> stores = List.of(
                 Database.POSTGRESQL.createUrl(),
                 Database.MARIADB.createUrl(),
@@ -35,7 +37,7 @@ class LeasesSideBySideTest {
             }
         }
 
-        assertThat(busyForReleased(stores, directory)).isEqualTo(stores);
+        assertThat(busyForReleased(release, stores, directory)).isEqualTo(stores);
 
         for (String store : stores) {
             try (LockClient locks = Locks.open(store)) {
@@ -44,12 +46,12 @@ class LeasesSideBySideTest {
         }
     }
 
-    private List<String> busyForReleased(List<String> stores, Path directory) throws Exception {
+    private List<String> busyForReleased(String release, List<String> stores, Path directory) throws Exception {
         Path answers = directory.resolve("answers");
         Path output = directory.resolve("output");
         String[] arguments = Stream.concat(Stream.of(answers.toString(), ofCurrent, ofReleased), stores.stream())
                 .toArray(String[]::new);
-        try (ChildJvm released = ChildJvm.startOn(Released.classPath(), LeaseProcess.class, output, arguments)) {
+        try (ChildJvm released = ChildJvm.startOn(Released.classPath(release), LeaseProcess.class, output, arguments)) {
             assertThat(released.waitFor(LONG_ENOUGH))
                     .as("%s", Files.readString(output))
                     .hasValue(0);

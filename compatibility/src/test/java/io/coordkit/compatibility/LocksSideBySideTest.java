@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Processes of the released and the current version exclude each other. One of them is killed while it holds a lock.
+ * Processes of two releases and the current version exclude each other. One of them is killed while it holds a lock.
  */
 class LocksSideBySideTest {
     private static final Pattern REDISSON = Pattern.compile("[/\\\\](redis-)?redisson([/\\\\]|\\.jar)");
@@ -18,13 +18,13 @@ class LocksSideBySideTest {
     abstract static class Mixed extends LockProcessesContract {
         @Override
         protected String classPath(int process) {
-            return process % 2 == 0 ? Released.classPath() : super.classPath(process);
+            return Released.classPathInTurn(process);
         }
     }
 
     /**
-     * One process of the release, one of this version with Lettuce and without Redisson, and one with Redisson. Each
-     * subclass kills another one of them.
+     * One process of the second release, one of this version with Lettuce and without Redisson, and one with Redisson.
+     * Each subclass kills another one of them.
      */
     abstract static class ThreeKinds extends LockProcessesContract {
         private final int killed;
@@ -52,7 +52,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedisWithTwoLibraries extends ThreeKinds {
         OnRedisWithTwoLibraries() {
-            super(0, withoutRedisson(Released.classPath()));
+            super(0, withoutRedisson(Released.classPath(Released.SECOND)));
         }
 
         @Override
@@ -65,7 +65,7 @@ class LocksSideBySideTest {
     @Tag("topology")
     class OnRedisClusterWithTwoLibraries extends ThreeKinds {
         OnRedisClusterWithTwoLibraries() {
-            super(1, Released.classPath());
+            super(1, Released.classPath(Released.SECOND));
         }
 
         @Override
@@ -77,9 +77,27 @@ class LocksSideBySideTest {
     @Nested
     class OnRedlockWithTwoLibraries extends ThreeKinds {
         OnRedlockWithTwoLibraries() {
-            super(2, Released.classPath());
+            super(2, Released.classPath(Released.SECOND));
         }
 
+        @Override
+        protected String uri() {
+            return LockStore.REDLOCK.uri();
+        }
+    }
+
+    @Nested
+    @Tag("variant")
+    class OnRedis extends Mixed {
+        @Override
+        protected String uri() {
+            return LockStore.REDIS.uri();
+        }
+    }
+
+    @Nested
+    @Tag("variant")
+    class OnRedlock extends Mixed {
         @Override
         protected String uri() {
             return LockStore.REDLOCK.uri();

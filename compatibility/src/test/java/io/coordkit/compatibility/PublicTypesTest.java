@@ -26,7 +26,7 @@ class PublicTypesTest {
     private static final Pattern WITHOUT_SPRING = Pattern.compile(".*\\.(CoordkitProperties|Locked)(\\$.*)?");
 
     private static final URLClassLoader BEFORE = new URLClassLoader(
-            Stream.of(Released.classPath().split(File.pathSeparator, -1))
+            Stream.of(Released.classPath(Released.LAST).split(File.pathSeparator, -1))
                     .map(entry -> url(Path.of(entry)))
                     .toArray(URL[]::new),
             ClassLoader.getPlatformClassLoader());
@@ -38,7 +38,7 @@ class PublicTypesTest {
 
     /** The starters are not among them. They have no records, enums or sealed types. */
     static List<Path> jars() {
-        return Released.jars().stream()
+        return Released.jars(Released.LAST).stream()
                 .filter(file -> !file.endsWith("samples.jar"))
                 .toList();
     }

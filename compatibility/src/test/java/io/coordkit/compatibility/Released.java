@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Locates the jars of the last release and the data of all releases, and builds class paths. */
+/** Locates the jars and the data of the releases, and builds class paths. */
 final class Released {
     /** The commit of the first release. */
     static final String FIRST = "4436835";
@@ -18,10 +18,15 @@ final class Released {
     /** The commit of the second release. */
     static final String SECOND = "fa806adb";
 
-    /** The commit of the release whose jars the repository contains. */
-    static final String LAST = SECOND;
+    /** The commit of the third release. */
+    static final String THIRD = "e350e18e";
 
-    static final List<String> ALL = List.of(FIRST, SECOND);
+    static final String LAST = THIRD;
+
+    static final List<String> ALL = List.of(FIRST, SECOND, THIRD);
+
+    /** The releases whose jars the repository contains. */
+    static final List<String> WITH_JARS = List.of(SECOND, THIRD);
 
     private static final Path HOME = Path.of("released").toAbsolutePath();
     private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\].+");
@@ -36,24 +41,33 @@ final class Released {
     }
 
     /** The released jars of the modules on the class path of this process. */
-    static List<Path> jars() {
-        return entries().map(Released::jar).filter(Files::exists).toList();
+    static List<Path> jars(String release) {
+        return entries().map(entry -> jar(release, entry)).filter(Files::exists).toList();
     }
 
     /** The class path of this process, with the released jar instead of each module. */
-    static String classPath() {
-        return classPath(module -> true);
+    static String classPath(String release) {
+        return classPath(release, module -> true);
+    }
+
+    /** The class path for one of several processes, so that any three in a row have different versions. */
+    static String classPathInTurn(int process) {
+        return switch (process % 3) {
+            case 0 -> classPath(SECOND);
+            case 1 -> System.getProperty("java.class.path");
+            default -> classPath(THIRD);
+        };
     }
 
     /** The class path of this process, with the released jar instead of the sample only. */
-    static String classPathOfSample() {
-        return classPath("samples"::equals);
+    static String classPathOfSample(String release) {
+        return classPath(release, "samples"::equals);
     }
 
-    private static String classPath(Predicate<String> replaced) {
+    private static String classPath(String release, Predicate<String> replaced) {
         return entries()
-                .map(entry -> replaced.test(module(entry)) && Files.exists(jar(entry))
-                        ? jar(entry).toString()
+                .map(entry -> replaced.test(module(entry)) && Files.exists(jar(release, entry))
+                        ? jar(release, entry).toString()
                         : entry)
                 .collect(Collectors.joining(File.pathSeparator));
     }
@@ -62,8 +76,8 @@ final class Released {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
     }
 
-    private static Path jar(String entry) {
-        return HOME.resolve("lib").resolve(module(entry) + ".jar");
+    private static Path jar(String release, String entry) {
+        return HOME.resolve("lib").resolve(release).resolve(module(entry) + ".jar");
     }
 
     /** The module of a class path entry; empty for a library. */

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The last release has no results. Its coordinators, participants and guard tables meet those that have results. */
+/** The second release has no results. Its coordinators, participants and guard tables meet those with results. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ResultsSideBySideTest {
     private static final ParticipantType<String, String> WITH_RESULT =
@@ -68,7 +68,7 @@ class ResultsSideBySideTest {
     void startReleased(@TempDir Path answers) {
         directory = answers;
         released = ChildJvm.startOn(
-                Released.classPath(), ShopCommands.class, answers.resolve("output"), answers.toString());
+                Released.classPath(Released.SECOND), ShopCommands.class, answers.resolve("output"), answers.toString());
     }
 
     @AfterEach
@@ -164,7 +164,7 @@ class ResultsSideBySideTest {
         DataSource owner;
         DataSource account;
         if (kind == Database.H2) {
-            owner = SqlDump.load(kind, Released.data(Released.LAST, "h2.sql"));
+            owner = SqlDump.load(kind, Released.data(Released.SECOND, "h2.sql"));
             account = owner;
         } else {
             String url = kind.createUrl();

@@ -44,7 +44,11 @@ class SampleTest {
                         Arguments.of(Released.SECOND, "tcc", "released"),
                         Arguments.of(Released.SECOND, "tcc", "current"),
                         Arguments.of(Released.FIRST, "2pc", "current"),
-                        Arguments.of(Released.FIRST, "tcc", "current")));
+                        Arguments.of(Released.FIRST, "tcc", "current"),
+                        Arguments.of(Released.THIRD, "tcc", "released"),
+                        Arguments.of(Released.THIRD, "tcc", "current"),
+                        Arguments.of(Released.THIRD, "2pc", "released"),
+                        Arguments.of(Released.THIRD, "2pc", "current")));
     }
 
     /** The sample had not reached the last orders of its file. */
@@ -57,7 +61,7 @@ class SampleTest {
                 .skip(1)
                 .filter(line -> TestSize.isFull() || line.compareTo("O-02361") >= 0);
 
-        String classPath = sample.equals("current") ? CURRENT : Released.classPathOfSample();
+        String classPath = sample.equals("current") ? CURRENT : Released.classPathOfSample(release);
         assertThat(checkout(classPath, transactions, orders, INPUT.resolve("products.csv")))
                 .as("more orders than the 40 new ones")
                 .containsPattern(BALANCED + "[0-9,]{3,} orders");

@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A process that is a participant or a coordinator, as its standard input says. It calls only methods that the last
+ * A process that is a participant or a coordinator, as its standard input says. It calls only methods that the second
  * release has. Each line is {@code FILE COMMAND ARGUMENT}, and the answer goes to that file.
  */
 final class ShopCommands {

@@ -1,5 +1,7 @@
 package io.coordkit.compatibility;
 
+import static io.coordkit.compatibility.Released.SECOND;
+import static io.coordkit.compatibility.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -32,7 +34,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.redisson.api.RedissonClient;
 
@@ -88,15 +90,22 @@ class StoredKeysTest {
 
     /** The first release had no locks in databases. */
     @ParameterizedTest
-    @EnumSource
-    void rowsInDatabases_areUnderstood(Database kind) throws Exception {
-        DataSource database = SqlDump.load(kind, Released.data(Released.SECOND, kind.prefix() + "-locks.sql"));
+    @CsvSource({
+        SECOND + ", H2",
+        SECOND + ", MARIADB",
+        SECOND + ", POSTGRESQL",
+        THIRD + ", H2",
+        THIRD + ", MARIADB",
+        THIRD + ", POSTGRESQL"
+    })
+    void rowsInDatabases_areUnderstood(String release, Database kind) throws Exception {
+        DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + "-locks.sql"));
         expireAt(database, Instant.now().plus(Duration.ofMinutes(10)));
         try (LockClient locks = SqlLocks.using(database);
                 RangeAllocator ranges = SqlRangeAllocator.using(database);
                 WorkerLeaseSource workers = SqlWorkerLeases.using(database)) {
             assertContinues(
-                    Released.data(Released.SECOND, kind.prefix() + "-taken.txt"),
+                    Released.data(release, kind.prefix() + "-taken.txt"),
                     () -> expireAt(database, Instant.now().minusSeconds(60)),
                     locks,
                     StoredData.fenceIn(database),

@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import static io.coordkit.compatibility.Released.FIRST;
 import static io.coordkit.compatibility.Released.SECOND;
+import static io.coordkit.compatibility.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.RangeAllocator;
@@ -26,7 +27,16 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Execution(ExecutionMode.CONCURRENT)
 class StoredTransactionsTest {
     @ParameterizedTest
-    @CsvSource({FIRST + ", H2", FIRST + ", MARIADB", SECOND + ", H2", SECOND + ", MARIADB", SECOND + ", POSTGRESQL"})
+    @CsvSource({
+        FIRST + ", H2",
+        FIRST + ", MARIADB",
+        SECOND + ", H2",
+        SECOND + ", MARIADB",
+        SECOND + ", POSTGRESQL",
+        THIRD + ", H2",
+        THIRD + ", MARIADB",
+        THIRD + ", POSTGRESQL"
+    })
     void transactionsInTables_areCompleted(String release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + ".sql"));
         assertCompletes(SqlTxnLog.using(database), database);

@@ -14,6 +14,8 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 class H2MixedReleasesTest extends MixedReleasesContract {
     @TempDir
@@ -71,8 +73,9 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         }
     }
 
-    @Test
-    void eachReleaseContinues_theFilesOfTheOther() {
-        assertShared(directory.resolve("files"));
+    @ParameterizedTest
+    @FieldSource("io.coordkit.txn.core.ReleasedLogs#COMMITS")
+    void eachReleaseContinues_theFilesOfTheOther(String release) throws Exception {
+        assertShared(release, directory.resolve("files"));
     }
 }

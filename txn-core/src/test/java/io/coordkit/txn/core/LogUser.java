@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
- * Uses a transaction log with the classes of its own class loader, which may be those of the last release. Parameters
+ * Uses a transaction log with the classes of its own class loader, which may be those of a release. Parameters
  * and results are JDK types only: a data source or directory, and a command in words.
  */
 public final class LogUser implements BiFunction<Object, String, List<String>> {

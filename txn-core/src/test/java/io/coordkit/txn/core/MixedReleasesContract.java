@@ -7,24 +7,19 @@ import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Processes of the last release and of today on one table. */
+/** Processes of a release and of today on one table. */
 abstract class MixedReleasesContract {
     static final Duration LONG = Duration.ofMinutes(10);
     static final TxnFacts FACTS = TxnFacts.NONE.ofKind("tcc").abortedBy(AbortCode.REFUSED, "stock");
 
-    private final LastRelease released = new LastRelease();
     private final LogUser today = new LogUser();
-
-    @AfterEach
-    void close() {
-        released.close();
-    }
 
     /** An empty database. */
     abstract DataSource database() throws Exception;
@@ -34,13 +29,20 @@ abstract class MixedReleasesContract {
         log.decide(new TxnProposal(gid, abort, log.now().plus(LONG), "gone/1", List.of()), FACTS);
     }
 
-    @Test
-    void eachReleaseReadsFinishesAndClaims_whatTheOtherWrote() throws Exception {
-        assertShared(database());
+    @ParameterizedTest
+    @FieldSource("io.coordkit.txn.core.ReleasedLogs#COMMITS")
+    void eachReleaseReadsFinishesAndClaims_whatTheOtherWrote(String release) throws Exception {
+        assertShared(release, database());
     }
 
     /** @param store an empty database or directory */
-    final void assertShared(Object store) {
+    final void assertShared(String release, Object store) throws IOException {
+        try (ReleasedLogs released = new ReleasedLogs(release)) {
+            assertTakeTurns(released, store);
+        }
+    }
+
+    private void assertTakeTurns(ReleasedLogs released, Object store) {
         List<String> written = released.ask(store, "commit released-1");
         released.ask(store, "commit released-2");
         assertThat(today.apply(store, "find released-1")).containsExactly(written.get(0), "whole: true");

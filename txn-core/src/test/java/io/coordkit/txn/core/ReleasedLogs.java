@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,22 +13,23 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/**
- * The transaction logs of the last release, in a class loader of their own. Its jars are in the directory of the
- * system property {@code coordkit.released}, by default {@code compatibility/released/lib}.
- */
-final class LastRelease implements AutoCloseable {
+/** The transaction logs of a release, in a class loader of their own. */
+final class ReleasedLogs implements AutoCloseable {
+    static final List<String> COMMITS = List.of("fa806adb", "e350e18e");
+
+    private static final Path JARS = Path.of("../compatibility/released/lib");
+
     private final URLClassLoader classes;
     private final BiFunction<Object, String, List<String>> user;
 
-    LastRelease() {
-        Path jars = Path.of(System.getProperty("coordkit.released", "../compatibility/released/lib"));
+    ReleasedLogs(String commit) throws IOException {
         List<URL> path = new ArrayList<>();
-        for (String jar : List.of("txn-core.jar", "coord-api.jar")) {
-            if (!Files.exists(jars.resolve(jar))) {
-                throw new IllegalStateException("No " + jar + " of the last release in " + jars.toAbsolutePath());
-            }
-            path.add(url(jars.resolve(jar)));
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(JARS.resolve(commit), "{txn-core,sql-client,coord-api}.jar")) {
+            jars.forEach(jar -> path.add(url(jar)));
+        }
+        if (path.isEmpty()) {
+            throw new IllegalStateException("No jars of release " + commit + " in " + JARS.toAbsolutePath());
         }
         // The released jars come first, so that they hide the classes of today.
         Stream.of(System.getProperty("java.class.path").split(java.io.File.pathSeparator, -1))
