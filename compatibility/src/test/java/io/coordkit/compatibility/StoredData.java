@@ -50,6 +50,7 @@ final class StoredData {
         }
         Files.createDirectories(HOME);
         transactions();
+        backlogs();
         sqlLocks();
         redis();
         etcd();
@@ -67,6 +68,15 @@ final class StoredData {
         DataSource besideFiles = Database.H2.create();
         Shop.leaveUnfinished(FileTxnLog.open(HOME.resolve("log")), besideFiles);
         SqlDump.write(Database.H2, besideFiles, HOME.resolve("beside-log.sql"));
+    }
+
+    private static void backlogs() throws Exception {
+        for (Database kind : Database.values()) {
+            DataSource database = kind.create();
+            Effects.createTable(database);
+            new Backlogs(database, Stalls.ON).leave();
+            SqlDump.write(kind, database, HOME.resolve(kind.prefix() + "-backlogs.sql"));
+        }
     }
 
     private static void sqlLocks() throws Exception {
