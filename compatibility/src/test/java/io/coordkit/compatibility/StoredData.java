@@ -15,7 +15,6 @@ import io.coordkit.sql.SqlFence;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
-import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.etcd.jetcd.ByteSequence;
@@ -54,8 +53,7 @@ final class StoredData {
         sqlLocks();
         redis();
         etcd();
-        Servers.shared().close();
-        Runtime.getRuntime().halt(0);
+        System.exit(0); // a shutdown hook stops the shared servers
     }
 
     private static void transactions() throws Exception {
