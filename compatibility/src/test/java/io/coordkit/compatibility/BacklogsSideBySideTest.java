@@ -4,37 +4,40 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.compatibility.Backlogs.Command;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * A process of the third release and a current one share sagas, messages, inbox ids and branches. Then the process that
  * has created the tables is killed, and the other one finishes its work. Each {@link Backlog} has the assertions.
  */
-@Execution(ExecutionMode.CONCURRENT)
 class BacklogsSideBySideTest {
     private static final String CURRENT = System.getProperty("java.class.path");
     private static final String RELEASED = Released.classPath(Released.THIRD);
+
+    private static final List<Database> SERVERS = List.of(Database.POSTGRESQL, Database.MARIADB);
+    static final List<Database> UPGRADED = TestSize.everyNth(2, 0, SERVERS);
+    static final List<Database> ROLLED_BACK = TestSize.everyNth(2, 1, SERVERS);
 
     @TempDir
     private Path directory;
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    @FieldSource("UPGRADED")
     void currentProcess_worksBesideAReleasedOne_andTakesOver(Database kind) throws Exception {
         assertTakesOver(kind, RELEASED, CURRENT);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    @FieldSource("ROLLED_BACK")
     void releasedProcess_worksBesideACurrentOne_andTakesOver(Database kind) throws Exception {
         assertTakesOver(kind, CURRENT, RELEASED);
     }
