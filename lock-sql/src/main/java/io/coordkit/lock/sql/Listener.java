@@ -1,5 +1,6 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.Lane;
@@ -27,7 +28,7 @@ final class Listener {
     private final Lane lane;
     private final Notifications notifications;
     private final Waiters waiters;
-    private final Loop loop;
+    private final BackgroundLoop loop;
     private volatile boolean isListening;
 
     // Only the loop's thread uses these.
@@ -40,11 +41,16 @@ final class Listener {
         this.lane = lane;
         this.notifications = notifications;
         this.waiters = waiters;
-        this.loop = new Loop(threads, "coordkit-lock-sql-listener", waiters::isActive, this::run);
+        this.loop = new BackgroundLoop(
+                threads,
+                "coordkit-lock-sql-listener",
+                "Listening for released locks has failed",
+                Duration.ZERO,
+                this::run);
     }
 
     void start() {
-        loop.start();
+        loop.runWhile(waiters::isActive);
     }
 
     boolean isListening() {
@@ -53,7 +59,7 @@ final class Listener {
 
     private void run() {
         if (System.nanoTime() - probeAt < 0 || lane.isPoolExhausted() || !listenOnOneConnection()) {
-            Loop.pause();
+            loop.pause(Waiters.AFTER_FAILURE);
         }
     }
 

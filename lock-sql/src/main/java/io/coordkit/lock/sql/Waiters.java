@@ -1,5 +1,6 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.Lane;
@@ -38,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class Waiters implements AutoCloseable {
+    static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+
     static final Duration SHORTEST_POLL = Duration.ofMillis(5);
     static final Duration LONGEST_POLL = Duration.ofSeconds(1);
     static final Duration POLL_WITH_NOTIFICATIONS = Duration.ofSeconds(5);
@@ -60,7 +63,7 @@ final class Waiters implements AutoCloseable {
     private final SqlDatabase database;
     private final LockRows rows;
     private final Optional<Listener> listener;
-    private final Loop loop;
+    private final BackgroundLoop loop;
     private final Map<Long, SqlRequest> waiting = new ConcurrentHashMap<>();
     private final AtomicBoolean isPollDue = new AtomicBoolean();
     private volatile long neededAt = System.nanoTime() - LINGER.toNanos();
@@ -74,7 +77,12 @@ final class Waiters implements AutoCloseable {
     Waiters(SqlDatabase database, LockRows rows, Lane lane, Threads threads) {
         this.database = database;
         this.rows = rows;
-        this.loop = new Loop(threads, "coordkit-lock-sql-waiters", this::isActive, this::watch);
+        this.loop = new BackgroundLoop(
+                threads,
+                "coordkit-lock-sql-waiters",
+                "Looking for released locks has failed",
+                Duration.ZERO,
+                this::watch);
         this.listener = rows.notifications().map(source -> new Listener(database, lane, source, this, threads));
     }
 
@@ -90,7 +98,7 @@ final class Waiters implements AutoCloseable {
     /** Starts to look for released locks, because a request has to wait. */
     void start() {
         neededAt = System.nanoTime();
-        loop.start();
+        loop.runWhile(this::isActive);
         listener.ifPresent(Listener::start);
     }
 
@@ -141,7 +149,7 @@ final class Waiters implements AutoCloseable {
             waiting.values().forEach(SqlRequest::wake);
             log.debug("{}: looking for released locks failed and is repeated", database.place(), e);
             pollSoon();
-            Loop.pause();
+            loop.pause(AFTER_FAILURE);
         }
     }
 

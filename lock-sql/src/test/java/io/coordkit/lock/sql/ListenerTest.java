@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -30,7 +29,6 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -117,19 +115,6 @@ class ListenerTest {
             answer(holder.abandon());
             assertThat((Future<?>) next).succeedsWithin(MAX_WAIT.dividedBy(3));
         }
-    }
-
-    @Test
-    void threadThatDies_continuesOnlyAfterAPause() {
-        List<Long> starts = new CopyOnWriteArrayList<>();
-        new Loop(Threads.ofOpener(), "dying", () -> starts.size() < 2, () -> {
-                    starts.add(System.nanoTime());
-                    Thread.currentThread().setUncaughtExceptionHandler((thread, expected) -> {});
-                    throw new NoClassDefFoundError("org/postgresql/PGConnection");
-                })
-                .start();
-        Patiently.await("the second start", MAX_WAIT, () -> starts.size() == 2);
-        assertThat(Duration.ofNanos(starts.get(1) - starts.get(0))).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     }
 
     @Test

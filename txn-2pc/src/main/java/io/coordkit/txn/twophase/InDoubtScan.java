@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.InDoubt;
@@ -49,7 +50,7 @@ final class InDoubtScan {
     private final OpenDatabase database;
     private final InDoubtPolicy policy;
     private final Scheduler scheduler;
-    private final Executor threads;
+    private final BackgroundLoop loop;
     private final Duration pause;
     private final RepeatedWarnings warnings;
     /**
@@ -79,11 +80,16 @@ final class InDoubtScan {
     /** Why the last scan has failed; null if it has not. */
     private volatile @Nullable CoordException failed;
 
-    InDoubtScan(OpenDatabase database, InDoubtPolicy policy, Scheduler scheduler, Executor threads, Duration pause) {
+    InDoubtScan(OpenDatabase database, InDoubtPolicy policy, Scheduler scheduler, Duration pause) {
         this.database = database;
         this.policy = policy;
         this.scheduler = scheduler;
-        this.threads = threads;
+        this.loop = new BackgroundLoop(
+                Threads.ofOpener(),
+                "coordkit-xa-scan-" + database.name(),
+                "Database '" + database.name() + "' could not be scanned for branches in doubt",
+                pause,
+                this::scan);
         this.pause = pause;
         this.warnings = new RepeatedWarnings(scheduler);
         this.settling = Threads.ofOpener().chores("coordkit-xa-in-doubt-" + database.name(), SETTLED_AT_ONCE);
@@ -91,7 +97,11 @@ final class InDoubtScan {
 
     /** Starts the first scan at once. */
     void start() {
-        threads.execute(this::scan);
+        loop.start();
+    }
+
+    void stop() {
+        loop.stop();
     }
 
     private void scan() {
@@ -125,8 +135,6 @@ final class InDoubtScan {
                         e.getMessage(),
                         pause);
             }
-        } finally {
-            scheduler.schedule(pause, () -> threads.execute(this::scan));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.AbortCause;
@@ -21,10 +22,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +69,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     private final Map<String, OpenDatabase> databases;
     private final SystemScheduler scheduler;
-    private final ThreadPoolExecutor threads;
+    private final BackgroundLoop purges;
     /**
      * The transaction whose body runs on the current thread. Not static, because a transaction that begins inside this
      * body joins it only if both have the same coordinator.
@@ -86,14 +87,18 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             Map<String, OpenDatabase> databases,
             @Nullable OnePhase onePhase,
             List<InDoubtScan> scans,
-            SystemScheduler scheduler,
-            ThreadPoolExecutor threads) {
+            SystemScheduler scheduler) {
         super(coordinator);
         this.databases = databases;
         this.onePhase = onePhase;
         this.scans = scans;
         this.scheduler = scheduler;
-        this.threads = threads;
+        this.purges = new BackgroundLoop(
+                Threads.ofOpener(),
+                "coordkit-2pc-purge",
+                "Old outcomes of one-phase commits could not be deleted",
+                PURGE_EVERY,
+                this::purge);
     }
 
     /** Starts the configuration of a coordinator. */
@@ -154,12 +159,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         return scans.stream().flatMap(scan -> scan.waiting().stream()).toList();
     }
 
-    private void purge(OnePhase outcomes) {
-        try {
-            outcomes.purge(coordinator().retention());
-        } finally {
-            scheduler.schedule(PURGE_EVERY, () -> threads.execute(() -> purge(outcomes)));
-        }
+    private void purge() {
+        Objects.requireNonNull(onePhase).purge(coordinator().retention());
     }
 
     /**
@@ -170,7 +171,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     @Override
     public void close() {
         scheduler.close();
-        threads.shutdown();
+        scans.forEach(InDoubtScan::stop);
+        purges.stop();
         earlierRuns.close();
         super.close();
         databases.values().forEach(OpenDatabase::close);
@@ -291,22 +293,17 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                     return opened;
                 });
                 SystemScheduler scheduler = new SystemScheduler("coordkit-2pc-timer");
-                ThreadPoolExecutor threads = Threads.ofOpener().chores("coordkit-2pc-scan", opened.size() + 1);
+
                 Map<String, InquiryEndpoint> homes =
                         DetachedInquiries.of(Map.of(home(), coordinator.inquiries()), scheduler);
                 List<InDoubtScan> scans = opened.values().stream()
                         .map(database -> new InDoubtScan(
-                                database,
-                                new CoordinatorInDoubt(database, home(), homes),
-                                scheduler,
-                                threads,
-                                scanEvery))
+                                database, new CoordinatorInDoubt(database, home(), homes), scheduler, scanEvery))
                         .toList();
                 scans.forEach(InDoubtScan::start);
-                TwoPhaseCoordinator service =
-                        new TwoPhaseCoordinator(coordinator, opened, outcomes, scans, scheduler, threads);
+                TwoPhaseCoordinator service = new TwoPhaseCoordinator(coordinator, opened, outcomes, scans, scheduler);
                 if (outcomes != null) {
-                    threads.execute(() -> service.purge(outcomes));
+                    service.purges.start();
                 }
                 return service;
             } catch (RuntimeException e) {

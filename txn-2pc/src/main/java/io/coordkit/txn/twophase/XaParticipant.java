@@ -3,7 +3,9 @@ package io.coordkit.txn.twophase;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Failure;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.InDoubt;
@@ -71,8 +73,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
     private static final String USER = "its participants";
 
     /**
-     * The number of threads for background tasks. The tasks are scans, questions about branches that have committed or
-     * rolled back by themselves, and the deletion of old rows.
+     * The number of threads for branches that commit or roll back by themselves, and for the questions about them.
      */
     private static final int CHORES = 3;
 
@@ -87,6 +88,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
     private final BranchVotes votes;
     private final ParticipantCompletion completion;
     private final InDoubtScan scan;
+    private final BackgroundLoop purges;
     private final @Nullable TryLocks locks;
 
     /**
@@ -125,8 +127,13 @@ public final class XaParticipant<P> implements BranchEndpoint {
                 database,
                 new ParticipantInDoubt(database, threePhase == null ? asked : threePhase.homes(), threePhase),
                 scheduler,
-                threads,
                 parts.askEvery);
+        this.purges = new BackgroundLoop(
+                Threads.ofOpener(),
+                "coordkit-xa-purge",
+                "Database '" + database.name() + "': rows older than " + retention + " could not be deleted",
+                PURGE_EVERY,
+                this::purge);
         this.locks = parts.locking == null
                 ? null
                 : new TryLocks(parts.locking, Threads.ofOpener(), parts.database.maxConnections(), scheduler::nanoTime);
@@ -134,7 +141,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
 
     private void start() {
         scan.start();
-        threads.execute(this::purge);
+        purges.start();
     }
 
     /**
@@ -204,21 +211,16 @@ public final class XaParticipant<P> implements BranchEndpoint {
                 purged += threePhase.purge(retention);
             }
             log.debug("{} rows older than {} were deleted", purged, retention);
-        } catch (SQLException | RuntimeException e) {
-            log.warn(
-                    "Database '{}': rows older than {} could not be deleted. Trying again in {}",
-                    database.name(),
-                    retention,
-                    PURGE_EVERY,
-                    e);
-        } finally {
-            scheduler.schedule(PURGE_EVERY, () -> threads.execute(this::purge));
+        } catch (SQLException e) {
+            throw new BackendUnreachableException(Failure.reason(e), e);
         }
     }
 
     /** Accepts no more calls. Prepared branches stay prepared for the next start. Idempotent. */
     @Override
     public void close() {
+        scan.stop();
+        purges.stop();
         scheduler.close();
         threads.shutdown();
         if (locks != null) {

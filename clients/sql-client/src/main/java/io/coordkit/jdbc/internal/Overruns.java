@@ -1,11 +1,10 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Finds statements that take too long, and has them ended on the server. A server does not notice that its client has
@@ -20,47 +19,33 @@ public final class Overruns {
 
     private final Threads threads;
     private final Set<LimitedStatements> open = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isScanning = new AtomicBoolean();
+    private final BackgroundLoop loop;
+
+    /** Only the loop's thread writes this field. */
+    private volatile int idleScans;
 
     public Overruns(Threads threads) {
         this.threads = threads;
+        this.loop = new BackgroundLoop(
+                threads,
+                "coordkit-sql-limits",
+                "Statements that take too long could not be cancelled",
+                SCAN_EVERY,
+                this::scan);
     }
 
     public void watch(LimitedStatements session) {
         open.add(session);
-        start();
+        loop.runWhile(() -> !open.isEmpty() || idleScans < IDLE_SCANS);
     }
 
     public void forget(LimitedStatements session) {
         open.remove(session);
     }
 
-    private void start() {
-        if (!isScanning.get() && isScanning.compareAndSet(false, true)) {
-            boolean isStarted = false;
-            try {
-                threads.start("coordkit-sql-limits", this::scan);
-                isStarted = true;
-            } finally {
-                if (!isStarted) {
-                    isScanning.set(false);
-                }
-            }
-        }
-    }
-
     private void scan() {
-        try {
-            for (int idle = 0; idle < IDLE_SCANS; idle = open.isEmpty() ? idle + 1 : 0) {
-                LockSupport.parkNanos(this, SCAN_EVERY.toNanos());
-                // A cancel opens a connection to a server that may not answer, so each has a thread of its own.
-                open.forEach(session -> session.overrun().ifPresent(end -> threads.start("coordkit-sql-cancel", end)));
-            }
-        } finally {
-            isScanning.set(false);
-        }
-        if (!open.isEmpty()) {
-            start();
-        }
+        idleScans = open.isEmpty() ? idleScans + 1 : 0;
+        // A cancel opens a connection to a server that may not answer, so each has a thread of its own.
+        open.forEach(session -> session.overrun().ifPresent(end -> threads.start("coordkit-sql-cancel", end)));
     }
 }

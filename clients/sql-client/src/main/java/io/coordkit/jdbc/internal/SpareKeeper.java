@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,17 +25,15 @@ final class SpareKeeper {
     private final Spare spare = new Spare();
     private final DataSource source;
     private final KnownPool pool;
-    private final Thread thread;
+    private final BackgroundLoop loop;
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
 
     /** @param onEnd called when this keeper or the application's pool is closed */
     SpareKeeper(DataSource source, KnownPool pool, Threads threads, Runnable onEnd) {
         this.source = source;
         this.pool = pool;
-        this.thread = threads.create("coordkit-sql-spare", () -> {
-            keep();
-            onEnd.run();
-        });
+        this.loop = new BackgroundLoop(
+                threads, "coordkit-sql-spare", "The spare connection could not be exchanged", PAUSE, () -> keep(onEnd));
     }
 
     Spare spare() {
@@ -43,7 +41,7 @@ final class SpareKeeper {
     }
 
     void start() {
-        thread.start();
+        loop.start();
     }
 
     /** Waits a moment for the first connection, because callers may empty the pool right after the start. */
@@ -55,13 +53,15 @@ final class SpareKeeper {
         }
     }
 
-    private void keep() {
-        while (!spare.isClosed() && !pool.isClosed()) {
+    private void keep(Runnable onEnd) {
+        if (spare.isClosed() || pool.isClosed()) {
+            loop.stop();
+            spare.close();
+            onEnd.run();
+        } else {
             exchange();
             firstAttempt.complete(null);
-            LockSupport.parkNanos(this, PAUSE.toNanos());
         }
-        spare.close();
     }
 
     private void exchange() {
@@ -81,6 +81,6 @@ final class SpareKeeper {
 
     void close() {
         spare.close();
-        LockSupport.unpark(thread);
+        loop.wakeIn(Duration.ZERO);
     }
 }
