@@ -178,7 +178,10 @@ public final class Coordkit implements AutoCloseable {
         return sagas;
     }
 
-    /** Closes everything that {@link #open} has opened, in reverse order. Idempotent. */
+    /**
+     * Closes everything that {@link #open} has opened, in reverse order. Before that, running deliveries and steps of
+     * sagas get 5 s to end, and can still use every part. Idempotent.
+     */
     @Override
     public void close() {
         Parts.closeAll(opened);

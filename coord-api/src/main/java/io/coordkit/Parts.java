@@ -6,6 +6,7 @@ import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
@@ -147,8 +148,9 @@ final class Parts {
                 + Nearest.hint(type, known));
     }
 
-    /** Closes all objects, the last opened one first, and empties the list. */
+    /** Ends the work of all objects together. Then closes them, the last opened one first, and empties the list. */
     static void closeAll(Deque<AutoCloseable> opened) {
+        WorkGate.close(WorkGate.of(opened), WorkGate.GRACE);
         for (AutoCloseable part = opened.poll(); part != null; part = opened.poll()) {
             try {
                 part.close();

@@ -29,7 +29,8 @@ public interface Outbox extends AutoCloseable {
      * @param key 1 to 255 bytes in UTF-8; null if the order does not matter
      * @param message at most {@link Message#MAX_BYTES}
      * @return the {@link Message#id}
-     * @throws IllegalStateException if the connection is in auto-commit mode, or this outbox is closed
+     * @throws IllegalStateException if the connection is in auto-commit mode or leads to another database, or this
+     *     outbox is closed
      * @throws SQLException if the database fails. Roll the transaction back
      */
     String send(Connection connection, String destination, @Nullable String key, byte[] message) throws SQLException;
@@ -59,7 +60,8 @@ public interface Outbox extends AutoCloseable {
      * begins at once. If the work throws an exception, the transaction is rolled back. After a deadlock or a
      * serialization failure, the work runs again.
      *
-     * @param work must not commit, roll back or close the connection. It may return null
+     * @param work cannot commit or roll back. Each of its statements has a time limit, by default one minute. It may
+     *     return null
      * @throws SQLException if the work or the database fails. After a lost connection, the commit may have succeeded
      */
     <T extends @Nullable Object> T inTransaction(Work<T> work) throws SQLException;
@@ -88,7 +90,8 @@ public interface Outbox extends AutoCloseable {
     OutboxAdmin admin();
 
     /**
-     * Stops the deliveries of this process. Waits a few seconds for running deliveries, and then interrupts them. Other
+     * Stops the deliveries of this process. Waits up to 5 s for running deliveries, which can still use this outbox.
+     * Then it interrupts them, and refuses their commits. Running transactions then get 5 s too. Other
      * processes, or the next start, deliver the remaining messages. Idempotent.
      */
     @Override

@@ -34,8 +34,9 @@ public interface Sagas extends AutoCloseable {
      * Stores a saga in the caller's transaction. The saga runs if, and only if, that transaction commits.
      *
      * @param transaction a connection to the database of the sagas, without auto-commit
-     * @throws IllegalStateException if the connection has auto-commit
-     * @throws SQLException if a statement fails. Roll the transaction back then
+     * @throws IllegalStateException if the connection has auto-commit, or leads to another database
+     * @throws SQLException if a statement fails. Roll the transaction back then. Above {@code READ COMMITTED}, a
+     *     simultaneous start with the same id can cause a serialization failure
      */
     <I> SagaRun start(Connection transaction, Saga<I> definition, String id, I input) throws SQLException;
 
@@ -55,8 +56,8 @@ public interface Sagas extends AutoCloseable {
     SagaAdmin admin();
 
     /**
-     * Stops running sagas, and leaves them to other processes or to the next start. Waits a few seconds for steps that
-     * are running. Idempotent.
+     * Stops running sagas, and leaves them to other processes or to the next start. Waits up to 5 s for running steps,
+     * which can still use this object. A local step that takes longer is rolled back. Idempotent.
      */
     @Override
     void close();

@@ -7,7 +7,7 @@ import java.sql.SQLException;
  * The caller's own writes in the database that contains the coordinator's log. These writes and the decision about the
  * transaction are committed together, or the writes are rolled back.
  *
- * <p>The database must answer each statement within one minute. If the log's data source has a time limit of its own,
+ * <p>A statement is cancelled if it takes one minute. If the log's data source has a time limit of its own,
  * that limit applies instead. On MySQL, this is {@code socketTimeout} in the URL.
  *
  * @param <T> what the transaction's body returned

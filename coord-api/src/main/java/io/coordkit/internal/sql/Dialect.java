@@ -90,6 +90,18 @@ public interface Dialect {
     /** Whether a rollback can damage a row for which another transaction waits. */
     boolean damagesAwaitedRows();
 
+    /**
+     * Whether an insert keeps the gap around its row locked, if it has waited for an equal row that was rolled back. Other
+     * inserts into that gap then wait until its transaction ends.
+     */
+    boolean locksGapAfterWait();
+
+    /** Whether the connection's queries show rows that are not committed. */
+    boolean readsUncommitted(Connection connection) throws SQLException;
+
+    /** Returns a text that is equal for connections on which a qualified name means the same table now. */
+    String identity(Statements sql) throws SQLException;
+
     /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
     void endAbandonedTransaction(Connection connection) throws SQLException;
 
@@ -107,6 +119,19 @@ public interface Dialect {
      * @param statement null during a commit
      */
     void cancel(Connection connection, @Nullable Statement statement) throws SQLException;
+
+    /**
+     * Returns a call that ends the connection's statement on the server, after the driver has stopped waiting and closed
+     * the connection. Empty if the driver cannot do that.
+     */
+    Optional<LateCancel> cancelAfterLoss(Connection connection) throws SQLException;
+
+    /** Ends the statement of a lost connection. */
+    @FunctionalInterface
+    interface LateCancel {
+        /** Gets another connection to the database, and the time for which the statement has run at least. */
+        void run(Statements other, Duration age) throws SQLException;
+    }
 
     /** Whether a commit that reported success has really been confirmed. Its warnings may say otherwise. */
     boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) throws SQLException;
@@ -175,6 +200,9 @@ public interface Dialect {
 
     /** Matches the beginning of further statements that never end it. Queries and writes of rows need not match. */
     Pattern harmlessStatements();
+
+    /** Whether a deadlock or a statement such as DDL can end a transaction, so that the next statement begins another. */
+    boolean endsTransactionsImplicitly();
 
     /** Remembers the open transaction, and returns a call that tells whether the same transaction is still open. */
     Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException;

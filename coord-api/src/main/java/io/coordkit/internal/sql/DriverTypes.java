@@ -36,6 +36,16 @@ public final class DriverTypes {
         return Optional.empty();
     }
 
+    /** Calls a getter of the driver's object. Empty if there is no such object, or this version has no such method. */
+    static Optional<Object> ask(Wrapper wrapper, String typeName, String getter) throws SQLException {
+        try {
+            Optional<Unwrapped> driver = unwrap(wrapper, typeName);
+            return driver.isPresent() ? Optional.of(driver.get().call(getter)) : Optional.empty();
+        } catch (ReflectiveOperationException | RuntimeException e) { // wrappers throw anything
+            return Optional.empty();
+        }
+    }
+
     private static @Nullable Class<?> find(String name, @Nullable ClassLoader loader) {
         try {
             return Class.forName(name, false, loader);

@@ -108,6 +108,21 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean locksGapAfterWait() {
+        return false;
+    }
+
+    @Override
+    public boolean readsUncommitted(Connection connection) throws SQLException {
+        return connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+    }
+
+    @Override
+    public String identity(Statements sql) throws SQLException {
+        return sql.one(row -> row.getString(1), "SELECT COALESCE(DATABASE_PATH(), DATABASE())");
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }
@@ -143,6 +158,11 @@ enum H2Dialect implements Dialect {
         if (statement != null) {
             statement.cancel();
         }
+    }
+
+    @Override
+    public Optional<LateCancel> cancelAfterLoss(Connection connection) {
+        return Optional.empty();
     }
 
     @Override
@@ -243,6 +263,11 @@ enum H2Dialect implements Dialect {
     @Override
     public Pattern harmlessStatements() {
         return HARMLESS;
+    }
+
+    @Override
+    public boolean endsTransactionsImplicitly() {
+        return true;
     }
 
     /**

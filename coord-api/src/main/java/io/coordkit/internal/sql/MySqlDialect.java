@@ -146,6 +146,26 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean locksGapAfterWait() {
+        return true;
+    }
+
+    @Override
+    public boolean readsUncommitted(Connection connection) throws SQLException {
+        return connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+    }
+
+    /** All databases of a server count as one, and so do all nodes of a Galera cluster. */
+    @Override
+    public String identity(Statements sql) throws SQLException {
+        String cluster = sql.first(row -> row.getString(2), "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'")
+                .orElse("");
+        return cluster.isEmpty()
+                ? sql.one(row -> row.getString(1), "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id, @@datadir)")
+                : cluster;
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }
@@ -206,6 +226,22 @@ enum MySqlDialect implements Dialect {
         }
     }
 
+    /** After a failover, another session may have the same number. Its statement would not have that age. */
+    @Override
+    public Optional<LateCancel> cancelAfterLoss(Connection connection) throws SQLException {
+        Optional<Object> session = DriverTypes.ask(connection, "com.mysql.cj.jdbc.JdbcConnection", "getId");
+        if (session.isEmpty()) {
+            session = DriverTypes.ask(connection, "org.mariadb.jdbc.Connection", "getThreadId");
+        }
+        return session.map(id -> (other, age) -> {
+            String same =
+                    "SELECT id FROM information_schema.processlist WHERE id = ? AND info IS NOT NULL AND time >= ? AND user = SUBSTRING_INDEX(USER(), '@', 1)";
+            for (long found : other.list(row -> row.getLong(1), same, id, age.toSeconds() - 1)) {
+                other.execute("KILL QUERY " + found);
+            }
+        });
+    }
+
     @Override
     public boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) {
         return true;
@@ -255,9 +291,10 @@ enum MySqlDialect implements Dialect {
         return "";
     }
 
-    /** INSERT IGNORE would take a shared lock on an existing row, so two calls that then write it would deadlock. */
     /**
-     * The server counts 1 for a new row, and 2 for a changed one. But Connector/J reports 1 for both if its setting
+     * INSERT IGNORE would take a shared lock on an existing row, so two calls that then write it would deadlock.
+     *
+     * <p>The server counts 1 for a new row, and 2 for a changed one. But Connector/J reports 1 for both if its setting
      * {@code compensateOnDuplicateKeyUpdateCounts} is on. So a change also reports the counter as a generated key.
      */
     @Override
@@ -300,10 +337,11 @@ enum MySqlDialect implements Dialect {
         String byKey = KeyColumn.keyOf(uniqueKeys(sql, rows.table()), Set.copyOf(rows.key()))
                 .map(key -> " FORCE INDEX (" + quote(key) + ")")
                 .orElse("");
-        String delete = "DELETE " + rows.table() + " FROM " + rows.table() + byKey;
+
         int deleted = 0;
         for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
-            deleted += deleteByKeys(sql, delete, rows, keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE)));
+            deleted += deleteByKeys(
+                    sql, rows.table() + byKey, rows, keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE)));
         }
         return deleted;
     }
@@ -311,8 +349,11 @@ enum MySqlDialect implements Dialect {
     /**
      * Keys that differ only in their first column share a list for {@code IN}, which the database searches quickly. With
      * a condition for each key, it would compare each row with all keys.
+     *
+     * <p>Locked rows are skipped. While the statement waited for one, it would keep the others locked, and could deadlock
+     * with a transaction of the application. The limit makes the database finish the inner query first.
      */
-    private static int deleteByKeys(Statements sql, String delete, OldRows rows, List<List<Object>> keys)
+    private static int deleteByKeys(Statements sql, String byKey, OldRows rows, List<List<Object>> keys)
             throws SQLException {
         String others = rows.key().stream()
                 .skip(1)
@@ -327,8 +368,12 @@ enum MySqlDialect implements Dialect {
                     group.forEach(key -> values.add(key.get(0)));
                     values.addAll(rest);
                 });
+        String key = String.join(", ", rows.key());
+        String free = "SELECT " + key + " FROM " + byKey + " WHERE (" + String.join(" OR ", groups) + ") AND ("
+                + rows.condition() + ") LIMIT " + keys.size() + " FOR UPDATE SKIP LOCKED";
         return sql.update(
-                delete + " WHERE (" + String.join(" OR ", groups) + ") AND (" + rows.condition() + ")",
+                "DELETE " + rows.table() + " FROM (" + free + ") AS unlocked STRAIGHT_JOIN " + byKey + " USING (" + key
+                        + ")",
                 values,
                 rows.arguments());
     }
@@ -377,6 +422,11 @@ enum MySqlDialect implements Dialect {
     @Override
     public Pattern harmlessStatements() {
         return HARMLESS;
+    }
+
+    @Override
+    public boolean endsTransactionsImplicitly() {
+        return true;
     }
 
     /** Sets a savepoint, which disappears when the transaction ends. */

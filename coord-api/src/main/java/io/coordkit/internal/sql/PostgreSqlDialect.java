@@ -107,6 +107,24 @@ enum PostgreSqlDialect implements Dialect {
         return false;
     }
 
+    @Override
+    public boolean locksGapAfterWait() {
+        return false;
+    }
+
+    @Override
+    public boolean readsUncommitted(Connection connection) {
+        return false;
+    }
+
+    /** The time of the server's start has microseconds, and every account may read it. */
+    @Override
+    public String identity(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getString(1),
+                "SELECT current_database() || ' ' || EXTRACT(EPOCH FROM pg_postmaster_start_time())");
+    }
+
     /**
      * A rollback also undoes {@code SET}. HikariCP sets the schema of a new connection in a transaction that it leaves
      * open. So a transaction that has written nothing is committed, and the application keeps its schema.
@@ -175,6 +193,19 @@ enum PostgreSqlDialect implements Dialect {
         } else if (statement != null) {
             statement.cancel();
         }
+    }
+
+    @Override
+    public Optional<LateCancel> cancelAfterLoss(Connection connection) throws SQLException {
+        return DriverTypes.ask(connection, "org.postgresql.core.BaseConnection", "getQueryExecutor")
+                .map(executor -> (other, age) -> {
+                    try {
+
+                        new DriverTypes.Unwrapped(executor.getClass(), executor).call("sendQueryCancel");
+                    } catch (ReflectiveOperationException e) {
+                        throw new SQLException("The driver did not cancel the statement", e);
+                    }
+                });
     }
 
     /** A commit that is cancelled while it waits for a standby reports success, with a warning. */
@@ -306,6 +337,11 @@ enum PostgreSqlDialect implements Dialect {
     @Override
     public Pattern harmlessStatements() {
         return ALL;
+    }
+
+    @Override
+    public boolean endsTransactionsImplicitly() {
+        return false;
     }
 
     @Override

@@ -152,7 +152,8 @@ public class Statements {
         }
     }
 
-    private void reset(Setting setting) {
+    /** Restores the value that a setting has replaced. */
+    public final void reset(Setting setting) {
         try {
             if (!setting.reset().isEmpty()) {
                 execute(setting.reset());

@@ -1,7 +1,9 @@
 package io.coordkit.outbox.internal;
 
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.ParticipantBusyException;
@@ -27,6 +29,9 @@ public final class ServedDestinations {
 
     private final Map<String, Served> served = new TreeMap<>();
 
+    /** Closed by the framework in which the destinations run. */
+    private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
+
     /**
      * Serves these destinations by their names.
      *
@@ -39,6 +44,9 @@ public final class ServedDestinations {
                 new Served(
                         Objects.requireNonNull(destination, name),
                         threads.pool("coordkit-destination", THREADS, QUEUE))));
+        Framework framework = Framework.onClassPath();
+        destinations.forEach((name, destination) ->
+                framework.requireSynchronous("Destination '" + name + "'", destination, Destination.class));
     }
 
     /** Returns a sentence for the sender if the message's destination is not served here. */
@@ -60,10 +68,13 @@ public final class ServedDestinations {
         }
     }
 
-    private static Message deliver(Destination destination, Message message) {
+    private Message deliver(Destination destination, Message message) {
         try {
-            destination.deliver(message);
-            return message;
+            return gate.enter().run(() -> {
+                destination.deliver(message);
+                WorkGate.requireNotExpired();
+                return message;
+            });
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CompletionException(e);

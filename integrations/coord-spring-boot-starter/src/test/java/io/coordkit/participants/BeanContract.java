@@ -217,13 +217,21 @@ abstract class BeanContract extends ParticipantContract {
     }
 
     @Test
-    void stepThatFailsAfterAnUnseenCommit_leavesItsBranchInDoubt() {
+    void commitInAStep_isRefused_orLeavesItsBranchInDoubt() {
         beforeTry = call -> {
             database.tables().write(call);
-            database.tables().database().execute("COMMIT");
+            database.writes()
+                    .unseen()
+                    .orElse(database.tables().database()::execute)
+                    .accept("COMMIT");
             throw new IllegalStateException("fails halfway");
         };
         Calls calls = new Calls(stock(), "home");
+        if (database.writes().unseen().isEmpty()) {
+            assertThat(calls.call(TRY)).asString().contains("refuses the statement");
+            assertThat(effects(calls.gid(), "1", TRY)).isZero();
+            return;
+        }
         assertThatThrownBy(() -> calls.call(TRY)).hasMessageContaining("fails halfway");
 
         assertThat(Stream.of(TRY, CONFIRM, CANCEL).map(calls::call))

@@ -176,13 +176,13 @@ class BeanStepsTest {
     @Test
     void markForRollback_isNoSuccess() {
         script(call -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly());
-        assertRolledBack("The step has returned, but its transaction is marked");
+        assertRolledBack("The code has returned, but its transaction is marked");
     }
 
     @Test
     void caughtFailureOfAListener_isNoSuccess() {
         script(call -> beforeCommit(this::catchFailureOfService));
-        assertRolledBack("The step has returned, but its transaction is marked");
+        assertRolledBack("The code has returned, but its transaction is marked");
     }
 
     @Test
@@ -196,15 +196,19 @@ class BeanStepsTest {
     }
 
     @Test
-    void lastCheck_comesAfterTheListeners() {
+    void listener_cannotEndTheTransaction() {
+        script(call -> beforeCommit(() -> tables.database().execute("ROLLBACK")));
+
+        assertRolledBack("refuses the statement");
+    }
+
+    @Test
+    void refusalOfAListener_isNoRefusal() {
         script(call -> beforeCommit(() -> {
-            tables.database().execute("ROLLBACK");
-            tables.write(call);
-            script(again -> {});
+            throw new RefusedException("too late");
         }));
-        assertThat(calls.call(TRY)).isEqualTo(Calls.DONE);
-        assertThat(calls.call(TRY)).isEqualTo(Calls.DONE);
-        assertThat(effects(TRY)).isOne();
+
+        assertRolledBack("Only the step itself may refuse");
     }
 
     @ParameterizedTest
@@ -243,7 +247,7 @@ class BeanStepsTest {
     }
 
     @Test
-    void exceptionAfterTheCommit_isNoRefusal_andTheNextCallIsDone() {
+    void exceptionAfterTheCommit_changesNoReply() {
         script(call -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCommit() {
@@ -252,7 +256,7 @@ class BeanStepsTest {
             }
         }));
         for (Operation operation : List.of(TRY, CONFIRM)) {
-            assertThatThrownBy(() -> calls.call(operation)).hasMessageContaining("Only the step itself may refuse");
+            assertThat(calls.call(operation)).isEqualTo(Calls.DONE);
             assertThat(calls.call(operation)).isEqualTo(Calls.DONE);
             assertThat(effects(operation)).isOne();
         }

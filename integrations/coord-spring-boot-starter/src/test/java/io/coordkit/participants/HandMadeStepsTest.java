@@ -115,12 +115,12 @@ class HandMadeStepsTest {
     }
 
     @Test
-    void stepWithOnlyItsHandle_staysInCoordkitsTransaction() {
-        AtomicBoolean inSpring = new AtomicBoolean(true);
+    void firstStep_hasTheTransactionOfSpring() {
+        AtomicBoolean inSpring = new AtomicBoolean();
         try (GuardedParticipant participant =
                 open(source, step -> inSpring.set(TransactionSynchronizationManager.isSynchronizationActive()))) {
             assertThat(new Calls(participant, "home").call(TRY)).isEqualTo(Calls.DONE);
-            assertThat(inSpring).isFalse();
+            assertThat(inSpring).isTrue();
         }
     }
 

@@ -3,6 +3,7 @@ package io.coordkit.participants;
 import io.coordkit.txn.spi.BranchCall;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
@@ -22,6 +23,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /** The ways in which the steps of the contract write. Each one registers its manager, and its {@link Writes}. */
 enum Library {
+    /** Coordkit cannot see how this factory was built, so the manager borrows the connection itself. */
     JPA {
         @Override
         Writes register(GenericApplicationContext context, DataSource source) {
@@ -36,7 +38,13 @@ enum Library {
             EffectRepository effects = new JpaRepositoryFactory(
                             SharedEntityManagerCreator.createSharedEntityManager(factory))
                     .getRepository(EffectRepository.class);
-            return new Writes(effects::add, call -> effects.save(new Effect(call)), effects::flush);
+            return new Writes(
+                    effects::add,
+                    call -> effects.save(new Effect(call)),
+                    effects::flush,
+                    Optional.of(sql -> SharedEntityManagerCreator.createSharedEntityManager(factory)
+                            .createNativeQuery(sql)
+                            .executeUpdate()));
         }
     },
     JDBC_TEMPLATE {
@@ -44,7 +52,7 @@ enum Library {
         Writes register(GenericApplicationContext context, DataSource source) {
             context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source));
             Tables tables = new Tables(source);
-            return new Writes(tables::add, tables::write, () -> {});
+            return new Writes(tables::add, tables::write, () -> {}, Optional.empty());
         }
     },
     /** With batches, which MyBatis sends only just before the commit. */
@@ -62,13 +70,15 @@ enum Library {
                     rows::add,
                     call -> rows.write(
                             call.gid(), call.branch(), call.operation().name()),
-                    sessions::flushStatements);
+                    sessions::flushStatements,
+                    Optional.empty());
         }
     };
 
     abstract Writes register(GenericApplicationContext context, DataSource source) throws Exception;
 
-    record Writes(Counter counter, Consumer<BranchCall> effect, Runnable flush) {}
+    /** @param unseen runs a statement that bypasses Coordkit; empty if none does */
+    record Writes(Counter counter, Consumer<BranchCall> effect, Runnable flush, Optional<Consumer<String>> unseen) {}
 
     interface Counter {
         void add(int id, int change);

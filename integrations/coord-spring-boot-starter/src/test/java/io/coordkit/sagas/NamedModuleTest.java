@@ -2,7 +2,7 @@ package io.coordkit.sagas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.outbox.internal.FrameworkTransactions;
+import io.coordkit.internal.Framework;
 import java.io.InputStream;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
@@ -24,7 +24,7 @@ class NamedModuleTest {
     void springsTransactionsAreStillFound(@TempDir Path folder) throws Exception {
         ClassLoader parent = getClass().getClassLoader();
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(folder.resolve("named.jar")))) {
-            for (String type : List.of("SpringTransactions", "OpenTransaction", "OpenTransaction$AfterCommit")) {
+            for (String type : List.of("SpringFramework", "OpenTransaction", "OpenTransaction$AfterCommit")) {
                 String file = "io/coordkit/spring/internal/" + type + ".class";
                 jar.putNextEntry(new ZipEntry(file));
                 try (InputStream bytes = Objects.requireNonNull(parent.getResourceAsStream(file))) {
@@ -34,11 +34,11 @@ class NamedModuleTest {
         }
         Configuration modules =
                 ModuleLayer.boot().configuration().resolve(ModuleFinder.of(folder), ModuleFinder.of(), Set.of("named"));
-        FrameworkTransactions spring = ModuleLayer.boot()
+        Framework spring = ModuleLayer.boot()
                 .defineModulesWithOneLoader(modules, parent)
                 .findLoader("named")
-                .loadClass("io.coordkit.spring.internal.SpringTransactions")
-                .asSubclass(FrameworkTransactions.class)
+                .loadClass("io.coordkit.spring.internal.SpringFramework")
+                .asSubclass(Framework.class)
                 .getConstructor()
                 .newInstance();
 

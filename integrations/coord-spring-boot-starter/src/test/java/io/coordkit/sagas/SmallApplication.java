@@ -7,11 +7,11 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.util.ClassUtils;
 
 /** Applications with only those auto-configurations that sagas and messages need. They start quickly. */
-final class SmallApplication {
+public final class SmallApplication {
     private SmallApplication() {}
 
     /** Returns a context that is not refreshed yet. */
-    static AnnotationConfigApplicationContext with(Class<?> beans, String... properties) {
+    public static AnnotationConfigApplicationContext with(Class<?> beans, String... properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         TestPropertyValues.of(properties).applyTo(context);
         context.register(beans);

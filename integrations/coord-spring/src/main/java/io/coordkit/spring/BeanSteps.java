@@ -1,22 +1,26 @@
 package io.coordkit.spring;
 
+import io.coordkit.internal.Framework;
+import io.coordkit.spring.internal.ManagedTransactions;
+import io.coordkit.spring.internal.SpringFramework;
 import io.coordkit.txn.tcc.StepContext;
 import io.coordkit.txn.tcc.TccSteps;
-import io.coordkit.txn.tcc.internal.TransactionOwner;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
 /** The steps of a bean with {@link Participant}, which run in transactions of Spring. Thread-safe if the bean is. */
-final class BeanSteps implements TccSteps<Object, Object>, TransactionOwner {
+final class BeanSteps implements TccSteps<Object, Object>, Framework.Source {
     private final StepMethod onTry;
     private final StepMethod onConfirm;
     private final StepMethod onCancel;
-    private final TransactionOwner transactions;
+    private final ManagedTransactions transactions;
 
     /** @throws io.coordkit.ConfigurationException if the methods of the bean do not fit together */
-    BeanSteps(Object bean, TransactionOwner transactions) {
+    BeanSteps(Object bean, ManagedTransactions transactions) {
         this.transactions = transactions;
         onTry = new StepMethod(bean, OnTry.class);
         onConfirm = new StepMethod(bean, OnConfirm.class);
@@ -68,7 +72,12 @@ final class BeanSteps implements TccSteps<Object, Object>, TransactionOwner {
     }
 
     @Override
-    public void run(Work work, Work lastCheck) throws SQLException {
-        transactions.run(work, lastCheck);
+    public Framework framework() {
+        return new SpringFramework() {
+            @Override
+            protected Optional<ManagedTransactions> managerOf(DataSource source) {
+                return Optional.of(transactions);
+            }
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import io.coordkit.spring.internal.RollbackDemand;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ import org.springframework.util.ClassUtils;
  */
 record CallerRollback(
         String reason, @Nullable Throwable cause, @Nullable TransactionStatus ofMethod)
-        implements TransactionSynchronization {
+        implements TransactionSynchronization, RollbackDemand {
     private static final Logger log = LoggerFactory.getLogger(CallerRollback.class);
     private static final boolean HAS_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.JdbcTransactionObjectSupport", CallerRollback.class.getClassLoader());
@@ -58,7 +59,8 @@ record CallerRollback(
     }
 
     /** After its end, a method has either rolled back to a savepoint, or marked the transaction of its caller. */
-    private boolean isPending() {
+    @Override
+    public boolean isPending() {
         return ofMethod == null
                 || !ofMethod.isCompleted()
                 || (ofMethod instanceof DefaultTransactionStatus known && known.isGlobalRollbackOnly());
@@ -68,7 +70,10 @@ record CallerRollback(
     @Override
     public void beforeCommit(boolean readOnly) {
         if (ofMethod == null) {
-            throw new IllegalStateException(reason, cause);
+            throw new IllegalStateException(
+                    reason
+                            + ". So the Spring transaction around it is rolled back too. To keep its writes, run the TCC transaction outside of it",
+                    cause);
         }
     }
 

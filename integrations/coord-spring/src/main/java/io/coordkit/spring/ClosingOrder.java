@@ -23,6 +23,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.util.ClassUtils;
 
 /**
  * Makes Spring close the beans of Coordkit's types as late as possible: first the sagas and the coordinators of
@@ -44,6 +45,12 @@ final class ClosingOrder implements ApplicationListener<ContextClosedEvent>, Sma
             ParticipantOpener.class,
             TxnService.class,
             Sagas.class);
+
+    /** The runner of the application's code needs these beans. Spring knows of no dependency between them. */
+    private static final List<String> FOR_TRANSACTIONS = List.of(
+            "io.coordkit.spring.internal.ApplicationManagers",
+            "org.springframework.transaction.PlatformTransactionManager",
+            "jakarta.persistence.EntityManagerFactory");
 
     private final ConfigurableListableBeanFactory beans;
     private volatile boolean running;
@@ -69,6 +76,11 @@ final class ClosingOrder implements ApplicationListener<ContextClosedEvent>, Sma
     }
 
     private void addDependencies() {
+        ClassLoader loader = beans.getBeanClassLoader();
+        existing(FOR_TRANSACTIONS.stream()
+                        .filter(type -> ClassUtils.isPresent(type, loader))
+                        .map(type -> ClassUtils.resolveClassName(type, loader)))
+                .forEach(name -> beans.registerDependentBean(name, NAME));
         List<String> ours = existing(LAST_FIRST.stream());
         // Spring knows of no dependency on a bean that was found through an ObjectProvider.
         Set<String> placed = withDependencies(

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.Host;
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;
@@ -70,8 +70,8 @@ final class CoordkitParts {
     }
 
     /** Opens the outbox or the sagas. */
-    Coordkit hosted(String part, String bean, Host host) {
-        return open(part + ".", bean, Map.of(), Map.of(Host.CLIENT, host));
+    Coordkit hosted(String part, String bean, Framework host) {
+        return open(part + ".", bean, Map.of(), Map.of(Framework.CLIENT, host));
     }
 
     /** Returns the data source of the outbox or the sagas. Null if their database is no bean. */

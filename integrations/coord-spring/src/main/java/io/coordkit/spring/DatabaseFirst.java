@@ -16,6 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactory;
@@ -26,9 +27,11 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
  * refuses a schema that is not empty, or skips the first migration.
  *
  * <p>A migration may itself need locks or ids. With a declared dependency, such an application would not start. So this
- * class requests the migrations itself, and continues without them if that leads to a cycle. Thread-safe.
+ * class requests the migrations itself, and continues without them if that leads to a cycle.
+ *
+ * <p>Without {@link AopInfrastructureBean}, Spring would create all advisors, and their beans, too early. Thread-safe.
  */
-final class DatabaseFirst implements InstantiationAwareBeanPostProcessor {
+final class DatabaseFirst implements InstantiationAwareBeanPostProcessor, AopInfrastructureBean {
     /** The name of a bean that depends on all that initializes databases. */
     static final String INITIALIZED = "coordkitDatabaseInitialized";
 

@@ -6,6 +6,7 @@ import io.coordkit.id.IdGenerator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -17,7 +18,7 @@ import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
  * <p>Hibernate gets placeholders, so that it does not depend on the generators. The generators wait for the database to
  * be initialized, and with {@code spring.jpa.defer-datasource-initialization} that includes the start of Hibernate.
  */
-final class EntityIds implements BeanPostProcessor, SmartInitializingSingleton {
+final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, SmartInitializingSingleton {
     private final ListableBeanFactory beans;
     private final Map<String, Placeholder> byTag = new ConcurrentHashMap<>();
 

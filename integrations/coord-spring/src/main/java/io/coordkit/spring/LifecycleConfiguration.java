@@ -3,6 +3,9 @@ package io.coordkit.spring;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.spring.internal.ApplicationManagers;
+import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.spring.internal.ManagerListeners;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpoint;
 import org.springframework.beans.factory.BeanFactory;
@@ -10,9 +13,11 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -21,6 +26,7 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnCoordkit
 class LifecycleConfiguration {
+    static final String MANAGERS = "coordkitManagers";
 
     @Bean(ClosingOrder.NAME)
     @Lazy(false)
@@ -45,6 +51,13 @@ class LifecycleConfiguration {
 
     record Initialized() {}
 
+    @Bean
+    @Lazy(false)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ApplicationWork coordkitWork(ConfigurableListableBeanFactory beans) {
+        return new ApplicationWork(beans);
+    }
+
     /** Coordinators and participants complete unfinished work, even if no caller ever needs them. */
     @Bean
     static LazyInitializationExcludeFilter coordkitEagerBeans() {
@@ -55,5 +68,26 @@ class LifecycleConfiguration {
     @Bean
     static BeanFactoryPostProcessor coordkitIdAliases() {
         return beans -> IdRegistrar.addAliases(beans, beans.getBean(Environment.class));
+    }
+
+    /** Lets all parts run the application's code with its transaction managers. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.jdbc.datasource.ConnectionHolder")
+    static class WithJdbc {
+        private WithJdbc() {}
+
+        @Bean(MANAGERS)
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static ApplicationManagers managers(ConfigurableListableBeanFactory beans) {
+            return new ApplicationManagers(beans, beans.getBean("coordkitWork", ApplicationWork.class));
+        }
+
+        /** The managers must be known before any bean can open a part. */
+        @Bean
+        @DependsOn(MANAGERS)
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static ManagerListeners coordkitManagerListeners() {
+            return new ManagerListeners();
+        }
     }
 }

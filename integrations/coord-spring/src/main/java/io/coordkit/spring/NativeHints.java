@@ -51,6 +51,12 @@ final class NativeHints implements RuntimeHintsRegistrar {
                             MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS,
                             MemberCategory.INVOKE_PUBLIC_METHODS);
         }
+        for (String manager :
+                List.of("jdbc.datasource.DataSourceTransactionManager", "orm.jpa.JpaTransactionManager")) {
+            hints.reflection()
+                    .registerTypeIfPresent(
+                            classLoader, "org.springframework." + manager, MemberCategory.INVOKE_PUBLIC_METHODS);
+        }
         hints.resources().registerPattern(SettingKey.FILE).registerPattern("io/coordkit/console/internal/web/page/*");
         hints.reflection()
                 .registerTypeIfPresent(

@@ -35,7 +35,13 @@ class OutboxAutoConfiguration {
         @Bean(HOST)
         SpringHost host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
             CallTraces traces = new CallTraces(CallTraces.DELIVERY, beans);
-            return new SpringHost(beans, traces, parts.database(PREFIX, OUTBOX), OUTBOX) {
+            return new SpringHost(beans, traces, parts.database(PREFIX, OUTBOX)) {
+                /** As with {@code @Transactional}, a routing data source sees the caller's tenant. */
+                @Override
+                public boolean borrowsAsCaller() {
+                    return isManaged();
+                }
+
                 @Override
                 void registerBeans() {
                     Outbox outbox = beans.getBean(OUTBOX, Outbox.class);

@@ -1,20 +1,16 @@
 package io.coordkit.spring;
 
 import io.coordkit.internal.Threads;
-import io.coordkit.spring.internal.ManagerListeners;
-import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
-/** Opens the beans with {@link Participant}, and lets the steps of all participants write through Spring. */
+/** Opens the beans with {@link Participant}. */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(name = "io.coordkit.txn.tcc.GuardedParticipant")
 @ConditionalOnCoordkit
@@ -41,17 +37,5 @@ public class ParticipantAutoConfiguration {
             Environment environment,
             Threads threads) {
         return new ParticipantOpener(served, beans, environment, threads);
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.jdbc.datasource.ConnectionHolder")
-    static class WithJdbc {
-        private WithJdbc() {}
-
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static ManagerListeners coordkitManagerListeners() {
-            return new ManagerListeners();
-        }
     }
 }

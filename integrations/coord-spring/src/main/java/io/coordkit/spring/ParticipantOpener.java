@@ -2,9 +2,11 @@ package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Threads;
+import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +60,9 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
             GuardedParticipantBuilder<?> builder = new ParticipantParts(beans, each).builder();
             settings.applyTo(builder, environment.getProperty("coordkit.schema"));
             asked.forEach(builder::asks);
-            BranchEndpoint participant = threads.call("coordkit-open", builder::open);
+            GuardedParticipant participant = threads.call("coordkit-open", builder::open);
             opened.add(participant);
+            beans.getBean(ApplicationWork.class).include(participant.gate());
             each.opened().complete(participant);
         }
     }

@@ -1,7 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.spring.internal.StepTransactions;
+import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
@@ -21,12 +21,13 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
     /** @throws ConfigurationException if a bean is missing, or does not fit */
     GuardedParticipantBuilder<?> builder() {
         Participant annotation = declared.annotation();
-        StepTransactions transactions = StepTransactions.checked(
+        ManagedTransactions transactions = ManagedTransactions.checked(
                 name(),
                 bean("transactionManager", annotation.transactionManager(), PlatformTransactionManager.class),
                 annotation.dataSource().isEmpty()
                         ? null
-                        : bean("dataSource", annotation.dataSource(), DataSource.class));
+                        : bean("dataSource", annotation.dataSource(), DataSource.class),
+                beans);
         BeanSteps steps = new BeanSteps(beans.getBean(used(declared.bean())), transactions);
         return GuardedParticipant.on(transactions.source(), type(steps), steps);
     }

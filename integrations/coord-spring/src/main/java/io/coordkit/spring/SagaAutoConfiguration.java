@@ -31,7 +31,7 @@ class SagaAutoConfiguration {
 
         @Bean(HOST)
         SpringHost host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
-            return new SpringHost(beans, new CallTraces(CallTraces.STEP, beans), parts.database(PREFIX, SAGAS), SAGAS) {
+            return new SpringHost(beans, new CallTraces(CallTraces.STEP, beans), parts.database(PREFIX, SAGAS)) {
                 @Override
                 void registerBeans() {
                     Sagas sagas = beans.getBean(SAGAS, Sagas.class);

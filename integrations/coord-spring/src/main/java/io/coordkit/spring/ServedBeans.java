@@ -1,8 +1,10 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Framework;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ record ServedBeans(BeanFactory beans, Binder properties) {
     /** Returns only the beans that the application has listed. The others are for its own outbox. */
     Map<String, Destination> destinations() {
         CallTraces traces = new CallTraces(CallTraces.DELIVERY, beans);
+
         Map<String, Destination> served = new TreeMap<>();
         for (String name :
                 properties.bind(DESTINATIONS, Bindable.listOf(String.class)).orElseGet(List::of)) {
@@ -33,9 +36,12 @@ record ServedBeans(BeanFactory beans, Binder properties) {
                 throw new ConfigurationException(DESTINATIONS + " contains '" + name
                         + "', but no bean of type Destination has that name. Correct the property");
             }
+            ApplicationWork work = beans.getBean(ApplicationWork.class);
+            Framework.onClassPath().requireSynchronous("Destination '" + name + "'", destination, Destination.class);
             served.put(
                     name,
                     message -> traces.call(name, () -> {
+                        work.admitThisThread();
                         destination.deliver(message);
                         return true;
                     }));

@@ -1,16 +1,13 @@
 package io.coordkit.spring;
 
-import io.coordkit.internal.Host;
+import io.coordkit.spring.internal.ApplicationManagers;
+import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.ManagedTransactions;
+import io.coordkit.spring.internal.SpringFramework;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
@@ -18,44 +15,30 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.Ordered;
-import org.springframework.util.ClassUtils;
 
 /**
  * Lets the deliveries of the outbox, or the steps of the sagas, run only while the application does. Thread-safe.
  *
- * <p>They begin when all beans have started. That is before Spring Boot's runners, which may wait for a saga. They end
- * after the web server and the executors have stopped, whose work may wait too. Clients such as those of Redis and Kafka
- * stop later.
+ * <p>They begin when all beans have started. That is before Spring Boot's runners, which may wait for a saga. They pause
+ * with the context, and {@link ApplicationWork} ends them.
  */
-abstract class SpringHost
-        implements Host,
-                SmartInitializingSingleton,
-                SmartLifecycle,
-                ApplicationListener<ContextRefreshedEvent>,
-                Ordered {
-    private static final int GRACE_SECONDS = 5;
-    private static final Logger log = LoggerFactory.getLogger(SpringHost.class);
+abstract class SpringHost extends SpringFramework
+        implements SmartInitializingSingleton, SmartLifecycle, ApplicationListener<ContextRefreshedEvent>, Ordered {
 
     private final ConfigurableListableBeanFactory beans;
     private final CallTraces traces;
-    private final @Nullable ManagedTransactions transactions;
-
-    /** Each running call holds the read lock. */
-    private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock();
+    private final @Nullable ApplicationManagers managers;
+    private final @Nullable DataSource source;
 
     private volatile boolean isRefreshed;
     private volatile boolean isRunning;
 
-    /**
-     * @param source null if the database is no bean of the application
-     * @param hosted the name of the bean that this host belongs to
-     */
-    SpringHost(ConfigurableListableBeanFactory beans, CallTraces traces, @Nullable DataSource source, String hosted) {
+    /** @param source null if the database is no bean of the application */
+    SpringHost(ConfigurableListableBeanFactory beans, CallTraces traces, @Nullable DataSource source) {
         this.beans = beans;
         this.traces = traces;
-        boolean hasJdbc = ClassUtils.isPresent(
-                "org.springframework.jdbc.datasource.ConnectionHolder", beans.getBeanClassLoader());
-        this.transactions = source != null && hasJdbc ? new ManagedTransactions(beans, source, hosted) : null;
+        this.source = source;
+        this.managers = hasJdbc() ? beans.getBean(LifecycleConfiguration.MANAGERS, ApplicationManagers.class) : null;
     }
 
     /** Passes the application's beans to the hosted bean. They may need that bean, so this happens late. */
@@ -66,8 +49,8 @@ abstract class SpringHost
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (transactions != null) {
-            transactions.manager();
+        if (source != null) {
+            var unused = managerOf(source); // lazy managers cannot be created while the application closes
         }
         registerBeans();
     }
@@ -103,18 +86,6 @@ abstract class SpringHost
     @Override
     public void stop() {
         isRunning = false;
-        try {
-            if (calls.writeLock().tryLock(GRACE_SECONDS, TimeUnit.SECONDS)) {
-                calls.writeLock().unlock();
-            } else {
-                log.warn(
-                        "The application stops, although {} deliveries or steps still run. If they fail, they are"
-                                + " repeated later",
-                        calls.getReadLockCount());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override
@@ -122,25 +93,27 @@ abstract class SpringHost
         return isRunning;
     }
 
-    /** Stops just before {@link ClosingOrder}. */
+    /** Stops just before {@link ApplicationWork}. */
     @Override
     public int getPhase() {
-        return 2;
+        return ApplicationWork.PHASE + 1;
     }
 
     @Override
     public <T> T call(String name, Callable<T> work) throws Exception {
-        Lock call = calls.readLock();
-        call.lock();
-        try {
-            return traces.call(name, work);
-        } finally {
-            call.unlock();
-        }
+        return traces.call(name, work);
     }
 
     @Override
-    public Optional<Transactions> transactions() {
-        return Optional.ofNullable(transactions);
+    protected Optional<ManagedTransactions> managerOf(DataSource ofPart) {
+        if (source == null || managers == null) {
+            return Optional.empty();
+        }
+        return Optional.of(managers.admitted(source));
+    }
+
+    /** Whether the part runs with a manager of the application. */
+    final boolean isManaged() {
+        return source != null && managers != null;
     }
 }

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.jdbc.internal.runner.SqlStatements;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.txn.core.internal.sql.SqlStatements;
 import java.util.Locale;
 import java.util.regex.Pattern;
 

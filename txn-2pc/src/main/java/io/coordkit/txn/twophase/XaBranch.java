@@ -1,8 +1,9 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
+import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.jdbc.internal.xa.XaSession;
-import io.coordkit.txn.core.BorrowedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,7 +28,8 @@ final class XaBranch {
     private final XaServer server;
     private final boolean readOnly;
     private final SessionWatch watch;
-    private final BorrowedConnection lent;
+    private final CommitBlocker blocker;
+    private final LentConnection lent;
 
     /** Whether {@link #finishBody} has succeeded; guarded by the lock. */
     private boolean bodyFinished;
@@ -60,7 +62,8 @@ final class XaBranch {
         this.server = server;
         this.readOnly = readOnly;
         this.watch = new SessionWatch(connection.forBody(), server);
-        this.lent = BorrowedConnection.of(watch.connection(), xid.gid());
+        this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
+        this.lent = new LentConnection(watch.connection(), blocker);
     }
 
     /**
@@ -307,7 +310,7 @@ final class XaBranch {
      */
     private void requireWhole() throws XAException {
         try {
-            lent.requireWhole(() -> server.requireCommittable(connection));
+            blocker.requireWhole(() -> server.requireCommittable(connection));
         } catch (SQLException e) {
             int code = XaErrors.isConflict(e) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK;
             throw failure(code, String.valueOf(e.getMessage()), e);

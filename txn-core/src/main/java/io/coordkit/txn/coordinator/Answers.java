@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ public final class Answers {
     /**
      * Returns the reason for a refusal, as the caller of the transaction may see it. If the participant's business code
      * refused, this is the text that it gave. Other refusals come from Coordkit's code in the participant. Their texts
-     * describe internals, so this method returns a general text for them.
+     * describe internals, so this method returns a general text for them. The exception is a mistake in the
+     * business code, which fails every transaction until a developer has read the remedy.
      */
     static String forCaller(BranchReply.Refused refused) {
         return switch (refused.code()) {
@@ -33,7 +35,10 @@ public final class Answers {
             case LATE_TRY -> "the transaction had been cancelled there before";
             case WRONG_STATE, HEURISTIC -> "the transaction had ended there before";
             case PAYLOAD_MISMATCH -> "the same gid was used there before with another payload";
-            case UNSUPPORTED -> "it does not support this transaction";
+            case UNSUPPORTED ->
+                refused.reason().startsWith(GuardedCalls.FORBIDDEN)
+                        ? refused.reason()
+                        : "it does not support this transaction; the application's log has the cause";
             case STALE_EPOCH -> "another coordinator has taken over the transaction";
             case UNKNOWN_PARTICIPANT -> "no participant of that name is served there";
         };

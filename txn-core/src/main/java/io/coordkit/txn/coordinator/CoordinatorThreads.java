@@ -1,10 +1,12 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -47,6 +49,7 @@ final class CoordinatorThreads {
     private final ThreadPoolExecutor callThreads = factory.pool("coordkit-txn-call", CALL_THREADS);
 
     private final ShortTaskQueue calls;
+    private final WorkGate localWork = WorkGate.forCallers("The coordinator");
 
     /** @param logTimeout how long to wait for an answer of the transaction log */
     CoordinatorThreads(Scheduler scheduler, Duration logTimeout) {
@@ -84,7 +87,8 @@ final class CoordinatorThreads {
      * adds {@code more} to the maximum wait.
      */
     <T> T askLocally(Supplier<T> question, Duration more) {
-        return ask(workThreads, question, logTimeout.plus(more));
+        WorkGate.Pass pass = localWork.enter();
+        return ask(workThreads, () -> pass.run(question::get), logTimeout.plus(more));
     }
 
     private static <T> T ask(ThreadPoolExecutor threads, Supplier<T> question, Duration timeout) {
@@ -137,6 +141,7 @@ final class CoordinatorThreads {
      * @param timeout the longest wait
      */
     void close(Duration timeout) {
+        WorkGate.close(List.of(localWork), Duration.ZERO); // the close has already waited for its callers
         scheduler.close();
         callThreads.shutdown();
         workThreads.shutdown();

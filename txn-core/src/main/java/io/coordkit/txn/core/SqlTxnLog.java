@@ -19,6 +19,7 @@ import io.coordkit.txn.core.internal.sql.FactColumns;
 import io.coordkit.txn.core.internal.sql.LeaseTable;
 import io.coordkit.txn.core.internal.sql.LogDatabase;
 import io.coordkit.txn.core.internal.sql.LogTable;
+import io.coordkit.txn.core.internal.sql.OwnWrites;
 import io.coordkit.txn.core.internal.sql.SqlClaims;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.LogAccess;
@@ -186,7 +187,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
         try {
             return database.askWithWork(
                     "decision " + commit.decision() + " of '" + commit.gid() + "' with local work",
-                    session -> table.decide(session, commit, facts, work));
+                    runner -> new OwnWrites(table, commit, facts, work).decide(runner));
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 throw new WorkFailedException(commit.gid(), e);

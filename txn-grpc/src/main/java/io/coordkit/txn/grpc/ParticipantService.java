@@ -5,6 +5,7 @@ import io.coordkit.txn.grpc.v1.BranchAck;
 import io.coordkit.txn.grpc.v1.BranchRequest;
 import io.coordkit.txn.grpc.v1.ParticipantGrpc;
 import io.coordkit.txn.grpc.v1.TryAck;
+import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -87,7 +88,7 @@ final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
         Replies.send(
                 call,
                 Replies.Role.PARTICIPANT,
-                Traces.context(call.gid()).call(() -> method.apply(endpoint, call)),
+                Traces.context(call.gid()).call(() -> ServedCalls.serve(() -> method.apply(endpoint, call))),
                 answer,
                 vote,
                 ack);

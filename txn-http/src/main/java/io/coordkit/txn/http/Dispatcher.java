@@ -5,6 +5,7 @@ import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
 import io.coordkit.internal.Threads;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -57,7 +58,7 @@ final class Dispatcher {
                 ? () -> endpoint.tryForResult(call)
                 : () -> endpoint.call(call).thenApply(TryReply::of);
         LogContext context = request.context(call.gid());
-        return run(work, context, endpoint.mayBlock() ? callThreads : Runnable::run)
+        return run(() -> ServedCalls.serve(work), context, endpoint.mayBlock() ? callThreads : Runnable::run)
                 .thenApply(reply -> HttpAnswer.to(call, reply))
                 .exceptionally(failure -> context.call(() -> failed(call, cause(failure))));
     }

@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.internal.TxnCommands;
@@ -37,7 +38,12 @@ final class Calls {
     void start(Batch batch, Runnable afterwards) {
         pool.execute(() -> {
             try {
-                deliver(batch);
+                parts.gate()
+                        .tryEnter()
+                        .ifPresent(pass -> pass.run(() -> {
+                            deliver(batch);
+                            return true;
+                        }));
             } finally {
                 batch.end(null);
                 afterwards.run();
@@ -46,7 +52,7 @@ final class Calls {
     }
 
     private void deliver(Batch batch) {
-        while (parts.host().isRunning()) {
+        while (parts.isRunning()) {
             Stored next = batch.begin(System.nanoTime(), parts.lease());
             if (next == null) {
                 return;
@@ -71,11 +77,16 @@ final class Calls {
             Message message = Message.of(stored.id(), name, stored.key().text().orElse(null), body)
                     .withAttempt(stored.failures() + 1)
                     .withTraceparent(stored.traceparent());
-            parts.host().call(name, () -> {
+            parts.framework().call(name, () -> {
                 destination.deliver(message);
+                WorkGate.requireNotExpired();
                 return true;
             });
         } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
+            if (parts.gate().hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
+                batch.end(null);
+                return;
+            }
             Throwable failure = LogText.printable(e);
             String error = describe(failure);
             if (batch.end(error)) {

@@ -1,8 +1,8 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.PurgePace;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.jdbc.internal.Lane;
@@ -16,8 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +33,8 @@ final class Housekeeping {
     final PurgePace inbox = new PurgePace(System::nanoTime);
 
     private final Lane lane;
-    private final OutboxTables tables;
     private final Duration interval;
-    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final BackgroundLoop loop;
 
     // Used only by the thread.
     private final Set<String> failing = new HashSet<>();
@@ -45,69 +42,69 @@ final class Housekeeping {
     private long nextMeasurement = System.nanoTime();
     private long tookBefore;
 
-    Housekeeping(Lane lane, OutboxTables tables, Duration retention) {
-        this.lane = lane;
-        this.tables = tables;
-        this.interval = retention.compareTo(INTERVAL) < 0 ? retention : INTERVAL;
-    }
-
     /** @param destinations a live view of the destinations of this process */
-    void start(Threads threads, OutboxAdmin admin, Set<String> destinations, CoordObserver observer) {
+    Housekeeping(
+            Lane lane,
+            OutboxTables tables,
+            Duration retention,
+            SenderParts parts,
+            OutboxAdmin admin,
+            Set<String> destinations) {
+        this.lane = lane;
+
+        this.interval = retention.compareTo(INTERVAL) < 0 ? retention : INTERVAL;
+        CoordObserver observer = parts.observer();
         String now = tables.dialect().nowMillis();
         OldRows unused = new OldRows(
                 tables.keys(), List.of("key_hash"), "used_ms < " + now + " - ?", List.of(interval.toMillis()));
         OldRows expired =
                 new OldRows(tables.inbox(), SqlInbox.KEY, "expires_ms < " + now, List.of()).oldestFirst("expires_ms");
         boolean isObserved = !observer.equals(CoordObserver.NONE.guarded());
-        threads.start("coordkit-outbox-housekeeping", () -> {
-            while (awaitTurn()) {
-                attempt("delete old rows of " + unused.table().shown(), () -> purge(keys, unused));
-                attempt("delete old rows of " + expired.table().shown(), () -> purge(inbox, expired));
-                if (isObserved && System.nanoTime() - nextMeasurement >= 0) {
-                    attempt("measure its backlog", () -> measure(admin, destinations, observer));
-                }
-            }
-        });
+        this.loop = new BackgroundLoop(
+                parts.threads(),
+                "coordkit-outbox-housekeeping",
+                "The outbox could not tidy its tables",
+                interval,
+                () -> {
+                    attempt("delete old rows of " + unused.table().shown(), () -> purge(keys, unused));
+                    attempt("delete old rows of " + expired.table().shown(), () -> purge(inbox, expired));
+                    if (isObserved && System.nanoTime() - nextMeasurement >= 0) {
+                        attempt("measure its backlog", () -> measure(admin, destinations, observer));
+                    }
+                });
+    }
+
+    void start() {
+        loop.pause(interval);
+        loop.start();
     }
 
     void stop() {
-        stopped.countDown();
-    }
-
-    private boolean awaitTurn() {
-        try {
-            return !stopped.await(interval.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
-    private boolean isStopped() {
-        return stopped.getCount() == 0;
+        loop.stop();
     }
 
     private void attempt(String what, Runnable task) {
         try {
-            if (!isStopped()) {
+            if (!loop.isStopped()) {
                 task.run();
             }
             failing.remove(what);
-        } catch (RuntimeException | Error e) { // without this thread, tables would grow and gauges freeze
-            if (!isStopped() && failing.add(what)) {
+        } catch (RuntimeException | Error e) { // the other tasks must still run
+            if (!loop.isStopped() && failing.add(what)) {
                 log.warn("The outbox could not {}: {}. It keeps trying", what, LogText.brief(e));
             }
         }
     }
 
     private void purge(PurgePace pace, OldRows rows) {
-        pace.purge(INTERVAL, () -> isStopped() ? 0 : lane.call(Repeats.NEVER, session -> deleteSome(session, rows)));
+        pace.purge(
+                INTERVAL, () -> loop.isStopped() ? 0 : lane.call(Repeats.NEVER, session -> deleteSome(session, rows)));
     }
 
-    /** While MySQL waits for a row that a caller uses again, it keeps other rows locked. So the wait must be short. */
+    /** H2 waits for a row that a caller uses again. The next purge deletes the others. */
     private static int deleteSome(Session session, OldRows rows) throws SQLException {
         try {
-            return session.waitingAtMost(Duration.ofSeconds(1), () -> rows.deleteSome(session, PurgePace.BATCH));
+            return rows.deleteSome(session, PurgePace.BATCH);
         } catch (SQLException e) {
             if (!Failure.of(e).isContention()) {
                 throw e;

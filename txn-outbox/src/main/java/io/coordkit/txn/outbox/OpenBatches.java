@@ -41,7 +41,7 @@ final class OpenBatches {
 
     /** The number of messages that the sender may claim now. */
     int room() {
-        if (stuck.size() >= parts.concurrency() || !parts.host().isRunning()) {
+        if (stuck.size() >= parts.concurrency() || !parts.isRunning()) {
             return 0;
         }
         return Math.min(window - messages - stuck.size(), isDown() ? OUTAGE : MOST_MESSAGES);

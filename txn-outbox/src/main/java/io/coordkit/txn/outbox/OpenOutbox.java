@@ -3,8 +3,8 @@ package io.coordkit.txn.outbox;
 import io.coordkit.CoordException;
 import io.coordkit.id.Uuids;
 import io.coordkit.internal.LogContext;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
@@ -27,13 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An outbox that is open: it writes messages, and owns a {@link Sender} for each of its destinations. Thread-safe. */
-final class OpenOutbox implements Outbox {
+final class OpenOutbox implements Outbox, WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(OpenOutbox.class);
 
     private final OutboxTables tables;
     private final OutboxSql sql;
     private final SenderParts parts;
-    private final Transactions transactions;
+    private final OutboxTransactions transactions;
     private final Duration retention;
     private final Runnable afterClose;
     private final Housekeeping housekeeping;
@@ -46,7 +46,7 @@ final class OpenOutbox implements Outbox {
             OutboxTables tables,
             Lane lane,
             SenderParts parts,
-            Transactions transactions,
+            OutboxTransactions transactions,
             Duration retention,
             Runnable afterClose) {
         this.tables = tables;
@@ -55,12 +55,12 @@ final class OpenOutbox implements Outbox {
         this.transactions = transactions;
         this.retention = retention;
         this.afterClose = afterClose;
-        this.housekeeping = new Housekeeping(lane, tables, retention);
         this.admin = new SqlOutboxAdmin(lane, tables, this::wakeAll);
+        this.housekeeping = new Housekeeping(lane, tables, retention, parts, admin, senders.keySet());
     }
 
     void start() {
-        housekeeping.start(parts.threads(), admin, senders.keySet(), parts.observer());
+        housekeeping.start();
     }
 
     @Override
@@ -71,21 +71,18 @@ final class OpenOutbox implements Outbox {
         String id = ids.v7().toString();
         Key stored = key == null ? Key.ofKeyless(id) : Key.of(key);
         requireOpen();
-        transactions.require(connection, "outbox.send");
-        Statements statements = new Statements(connection, tables.dialect());
-        try {
+        transactions.callers().store(connection, "outbox.send", statements -> {
             sql.write(statements, id, destination, stored, LogContext.currentTrace(), message);
-        } catch (SQLException e) {
-            transactions.failed(connection, e);
-            throw e;
-        }
+            return id;
+        });
+        parts.gate().markAwaited();
         if (key != null) {
             housekeeping.keys.rowAdded();
         }
         Sender sender = senders.get(destination);
         if (sender != null) {
             sender.written(stored);
-            transactions.afterCommit(() -> sender.wake(stored));
+            transactions.callers().afterCommit(connection, () -> sender.wake(stored));
         }
         parts.observer().on(new Events.MessageSent(destination, id));
         return id;
@@ -95,6 +92,7 @@ final class OpenOutbox implements Outbox {
     public String send(String destination, @Nullable String key, byte[] message) {
         try {
             Connection connection = transactions
+                    .callers()
                     .current()
                     .orElseThrow(() -> new IllegalStateException("outbox.send needs a transaction, but this thread has"
                             + " none on the data source of the outbox. Pass a connection, or use outbox.inTransaction"
@@ -116,7 +114,10 @@ final class OpenOutbox implements Outbox {
     @Override
     public <T extends @Nullable Object> T inTransaction(Work<T> work) throws SQLException {
         requireOpen();
-        return transactions.run(work);
+        return transactions.run("outbox.inTransaction", local -> {
+            local.allowImplicitCommits();
+            return work.run(local.connection());
+        });
     }
 
     @Override
@@ -137,6 +138,7 @@ final class OpenOutbox implements Outbox {
     @Override
     public void deliverTo(String name, Destination destination) {
         Sender sender = new Sender(MessageLimits.name("destination", name), destination, parts);
+        parts.framework().requireSynchronous("Destination '" + name + "'", destination, Destination.class);
         requireOpen();
         if (senders.putIfAbsent(name, sender) != null) {
             throw new IllegalStateException("The outbox already has a destination '" + name + "'");
@@ -165,7 +167,14 @@ final class OpenOutbox implements Outbox {
     }
 
     @Override
+    public WorkGate gate() {
+        return parts.gate();
+    }
+
+    @Override
     public void close() {
+        parts.gate().close();
+        transactions.gate().close(); // later, because deliveries may begin transactions on any thread
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
@@ -174,7 +183,7 @@ final class OpenOutbox implements Outbox {
             Uninterruptibly.get(
                     CompletableFuture.allOf(
                             senders.values().stream().map(Sender::stop).toArray(CompletableFuture<?>[]::new)),
-                    Sender.GRACE.multipliedBy(2));
+                    WorkGate.GRACE);
         } catch (TimeoutException | ExecutionException e) {
             log.warn("The outbox is closed, but its database does not answer. Some messages may be delivered again");
         } finally {

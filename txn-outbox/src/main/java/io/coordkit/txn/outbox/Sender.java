@@ -27,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * the poll, nor until the sweep has passed a large backlog or many blocked keys. Thread-safe.
  */
 final class Sender {
-    /** How long running calls may take after {@link #stop}. */
-    static final Duration GRACE = Duration.ofSeconds(5);
 
     /** The least time between two rounds. Under load, each statement then handles many messages. */
     private static final long GATHER = Duration.ofMillis(4).toNanos();
@@ -121,7 +119,7 @@ final class Sender {
         }
     }
 
-    /** Stops claiming. The result completes when the thread has stored its last results. */
+    /** Interrupts running calls. The result completes when the thread has stored its last results. */
     CompletableFuture<Boolean> stop() {
         isStopped = true;
         signal.release();
@@ -230,17 +228,8 @@ final class Sender {
     }
 
     private void finish() {
-        long end = System.nanoTime() + GRACE.toNanos();
-        open.forEach(Batch::stop);
-        while (!open.isEmpty()) {
-            long now = System.nanoTime();
-            if (now - end >= 0) {
-                open.forEach(batch -> batch.abort(null));
-            }
-            supervise(now);
-            open.settle(key -> {});
-            await(open.isEmpty() ? 0 : tick);
-        }
+        open.forEach(batch -> batch.abort(null));
+        open.settle(key -> {});
     }
 
     private void await(long nanos) {

@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.Host;
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
@@ -58,8 +58,13 @@ public final class SettingsOutboxProvider implements OutboxProvider {
             settings.integer("concurrency").ifPresent(builder::concurrency);
             Map<String, Destination> destinations = destinations(settings, callTimeout, opened);
             settings.refuseUnread();
-            Outbox outbox = builder.open(Host.of(settings), closeAll);
-            destinations.forEach(outbox::deliverTo);
+            Outbox outbox = builder.open(Framework.of(settings), closeAll);
+            try {
+                destinations.forEach(outbox::deliverTo);
+            } catch (RuntimeException e) {
+                outbox.close();
+                throw e;
+            }
             return outbox;
         } catch (RuntimeException e) {
             closeAll.run();

@@ -1,10 +1,12 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Host;
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Outbox;
@@ -141,16 +143,17 @@ public final class SqlOutbox {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public Outbox open() {
-            return open(Host.NONE, () -> {});
+            return open(Framework.onClassPath(), () -> {});
         }
 
-        Outbox open(Host host, Runnable afterClose) {
+        Outbox open(Framework framework, Runnable afterClose) {
             SqlClient client = new SqlClient(source, DATABASE);
             OutboxTables tables = client.start(schema, OutboxTables::ensure);
             Lane lane = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
             SenderParts parts = new SenderParts(
                     new Claims(lane, OutboxSql.of(tables), lease),
-                    host,
+                    framework,
+                    WorkGate.forStartedWork("The outbox"),
                     client.threads(),
                     observer.guarded(),
                     pollInterval,
@@ -158,17 +161,15 @@ public final class SqlOutbox {
                     callTimeout,
                     Backoff.forFailures(retryFirst, retryMax),
                     concurrency);
-            Lane work = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
-            Transactions transactions = new Transactions(source, tables.dialect(), host, work);
+            UserCodeRunner work = new UserCodeRunner(client, framework);
+            OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
             OpenOutbox outbox = new OpenOutbox(tables, lane, parts, transactions, inboxRetention, () -> {
                 work.release();
                 lane.release();
                 afterClose.run();
             });
             lane.reserve();
-            if (host.transactions().isEmpty()) {
-                work.reserve();
-            }
+            work.reserve();
             outbox.start();
             return outbox;
         }

@@ -1,13 +1,13 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.internal.LocalTransaction;
-import io.coordkit.txn.tcc.internal.LocalTransactions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,14 +35,14 @@ import java.util.Optional;
  */
 final class Guard {
     private final GuardTable table;
-    private final LocalTransactions transactions;
+    private final UserCodeRunner runner;
     private final ParticipantLogic<?, ?> logic;
     private final Duration oldestCall;
     private final InstantSource clock = InstantSource.system();
 
-    Guard(GuardTable table, LocalTransactions transactions, ParticipantLogic<?, ?> logic, Duration retention) {
+    Guard(GuardTable table, UserCodeRunner runner, ParticipantLogic<?, ?> logic, Duration retention) {
         this.table = table;
-        this.transactions = transactions;
+        this.runner = runner;
         this.logic = logic;
         this.oldestCall = retention.dividedBy(2);
     }
@@ -80,8 +80,8 @@ final class Guard {
         }
     }
 
-    private TryReply actOnce(SagaCall call, int state, LocalTransaction.Work<TryReply> first) throws SQLException {
-        return transactions.run(local -> {
+    private TryReply actOnce(SagaCall call, int state, UserCodeRunner.Work<TryReply> first) throws SQLException {
+        return runner.run(call.sagaId(), local -> {
             GuardRow row = insertOrRead(local, call, state).orElse(null);
             return row == null
                     ? first.run(local)
@@ -91,7 +91,7 @@ final class Guard {
 
     TryReply compensate(SagaCall call) throws SQLException {
         try {
-            return transactions.run(local -> {
+            return runner.run(call.sagaId(), local -> {
                 Optional<GuardRow> row = insertOrRead(local, call, GuardRow.COMPENSATED);
                 Optional<TryReply> obstacle = row.flatMap(found -> found.obstacle(call, logic.name()));
                 if (obstacle.isEmpty() && row.isPresent() && row.get().state() == GuardRow.DONE) {
@@ -106,7 +106,7 @@ final class Guard {
     }
 
     private Optional<GuardRow> insertOrRead(LocalTransaction local, SagaCall call, int state) throws SQLException {
-        Optional<GuardRow> row = table.insertOrRead(local.sql(), call, state);
+        Optional<GuardRow> row = table.insertOrRead(local, call, state);
         if (row.isEmpty() && call.sentAt().isBefore(clock.instant().minus(oldestCall))) {
             throw new RefusedException(
                     BranchReply.Code.LATE_TRY,

@@ -1,54 +1,40 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Repeats;
-import io.coordkit.time.Scheduler;
-import io.coordkit.time.SystemScheduler;
-import io.coordkit.txn.tcc.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.GuardedCalls;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Records the ends of runs, and deletes their guard rows after the retention. Thread-safe. */
 final class GuardPurge {
-    private static final Logger log = LoggerFactory.getLogger(GuardedSagaParticipant.class);
+
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final Duration PAUSE_IN_BACKLOG = Duration.ofSeconds(1);
 
     private final Lane database;
     private final GuardTable table;
     private final Duration retention;
-    /** Not the timer's thread: closing interrupts it, and an interrupt can close an embedded database. */
-    private final Executor threads;
+    private final BackgroundLoop loop;
+    private final PurgePace pace = new PurgePace(System::nanoTime);
 
-    private final Scheduler timer = new SystemScheduler("coordkit-saga-participant-timer");
-
-    private final PurgePace pace = new PurgePace(timer::nanoTime);
-    private volatile boolean closed;
-
-    GuardPurge(Lane database, GuardTable table, Duration retention, Executor threads) {
+    GuardPurge(Lane database, GuardTable table, Duration retention, Threads threads) {
         this.database = database;
         this.table = table;
         this.retention = retention;
-        this.threads = threads;
+        this.loop = new BackgroundLoop(
+                threads,
+                "coordkit-saga-guard-purge",
+                "Guard rows of ended sagas could not be deleted",
+                PAUSE,
+                this::purge);
     }
 
     void start() {
-        purgeAfter(Duration.ZERO);
-    }
-
-    private void purgeAfter(Duration pause) {
-        timer.schedule(pause, () -> {
-            try {
-                threads.execute(this::purge);
-            } catch (RejectedExecutionException busyOrClosed) {
-                purgeAfter(PAUSE);
-            }
-        });
+        loop.start();
     }
 
     void forget(List<String> runs) {
@@ -59,26 +45,15 @@ final class GuardPurge {
     }
 
     private void purge() {
-        boolean isComplete = true;
-        try {
-            isComplete = pace.purge(
-                            PAUSE_IN_BACKLOG,
-                            () -> closed ? 0 : database.call(Repeats.NEVER, sql -> table.purge(sql, retention)))
-                    .isComplete();
-        } catch (RuntimeException e) {
-            if (!closed) {
-                log.warn(
-                        "Guard rows of ended sagas could not be deleted, next attempt in {}: {}",
-                        PAUSE,
-                        e.getMessage());
-            }
-        } finally {
-            purgeAfter(isComplete ? PAUSE : PAUSE_IN_BACKLOG);
+        PurgePace.Purged purged = pace.purge(
+                PAUSE_IN_BACKLOG,
+                () -> loop.isStopped() ? 0 : database.call(Repeats.NEVER, sql -> table.purge(sql, retention)));
+        if (!purged.isComplete()) {
+            loop.wakeIn(PAUSE_IN_BACKLOG);
         }
     }
 
     void close() {
-        closed = true;
-        timer.close();
+        loop.stop();
     }
 }

@@ -8,6 +8,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchReply;
@@ -56,11 +57,12 @@ final class GuardTable {
      *
      * @return the row that an earlier call has written; empty if the row is new
      */
-    Optional<GuardRow> insertOrRead(Statements sql, SagaCall call, int state) throws SQLException {
+    Optional<GuardRow> insertOrRead(LocalTransaction local, SagaCall call, int state) throws SQLException {
+        Statements sql = local.sql();
         byte @Nullable [] request = state == GuardRow.DONE ? call.request().toByteArray() : null;
         List<@Nullable Object> arguments = new ArrayList<>(key(call));
         arguments.addAll(Arrays.asList(participant, call.sagaId(), call.sagaName(), state, request));
-        if (sql.dialect().insertOrCount(sql, rows, key(call), arguments)) {
+        if (local.insertFirst(() -> sql.dialect().insertOrCount(sql, rows, key(call), arguments))) {
             return Optional.empty();
         }
         GuardRow row = sql.one(

@@ -2,20 +2,21 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.Stages;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.internal.GuardedCalls;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadPoolExecutor;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -41,16 +42,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Business logic runs on the participant's own daemon threads, which exist only while there is work. Thread-safe.
  */
-public final class GuardedSagaParticipant implements SagaEndpoint {
+public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owner {
     private final String name;
     private final Guard guard;
     private final GuardedCalls calls;
     private final GuardPurge purge;
-    private final ThreadPoolExecutor workers;
+    private final ParticipantWorkers workers;
     private final Lane database;
 
     GuardedSagaParticipant(
-            String name, Guard guard, GuardedCalls calls, GuardPurge purge, ThreadPoolExecutor workers, Lane database) {
+            String name, Guard guard, GuardedCalls calls, GuardPurge purge, ParticipantWorkers workers, Lane database) {
         this.name = name;
         this.guard = guard;
         this.calls = calls;
@@ -121,14 +122,13 @@ public final class GuardedSagaParticipant implements SagaEndpoint {
 
     private CompletionStage<TryReply> answer(SagaCall call, Statements.Call<TryReply> work) {
         LogContext context = LogContext.here(call.sagaId());
-        return GuardedCalls.submit(
-                workers, call, () -> context.call(() -> calls.run(call, call.run(), call.step(), work)));
+        return workers.submit(gate(), call, () -> context.call(() -> calls.run(call, call.run(), call.step(), work)));
     }
 
     @Override
     public CompletionStage<BranchReply> forget(String participant, List<String> runs) {
         List<String> ended = SagaCall.checkRuns(runs);
-        return GuardedCalls.submit(workers, "The end of " + ended.size() + " sagas", () -> {
+        return workers.submit(gate(), "The end of " + ended.size() + " sagas", () -> {
             purge.forget(ended);
             return new BranchReply.Done();
         });
@@ -140,11 +140,20 @@ public final class GuardedSagaParticipant implements SagaEndpoint {
         return false;
     }
 
-    /** Accepts no more calls. Running and waiting calls are finished. */
+    /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
+    @Override
+    public WorkGate gate() {
+        return workers.served();
+    }
+
+    /**
+     * Accepts no more calls, and waits up to 5 s for the running and waiting ones. A call that takes longer is rolled back,
+     * and its caller repeats it. Idempotent.
+     */
     @Override
     public void close() {
         purge.close();
-        workers.shutdown();
+        workers.close();
         database.release();
     }
 }

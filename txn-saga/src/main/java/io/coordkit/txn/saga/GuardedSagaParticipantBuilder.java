@@ -2,18 +2,17 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
-import io.coordkit.txn.tcc.internal.BranchTurns;
-import io.coordkit.txn.tcc.internal.GuardedCalls;
-import io.coordkit.txn.tcc.internal.LocalTransactions;
-import io.coordkit.txn.tcc.internal.TransactionOwner;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadPoolExecutor;
 import javax.sql.DataSource;
 
 /**
@@ -21,7 +20,7 @@ import javax.sql.DataSource;
  * for 8 days. Not thread-safe.
  */
 public final class GuardedSagaParticipantBuilder {
-    private static final int MAX_QUEUE = 10_000;
+
     private static final Duration MIN_RETENTION = Duration.ofMinutes(10);
     private static final Duration MAX_RETENTION = Duration.ofDays(3660);
 
@@ -83,22 +82,22 @@ public final class GuardedSagaParticipantBuilder {
      * @throws BackendUnreachableException if the database does not answer
      */
     public GuardedSagaParticipant open() {
+        Framework framework = Framework.onClassPath();
+        logic.requireSynchronous(framework);
         record Found(Dialect dialect, Table table) {}
         SqlClient client = new SqlClient(dataSource, "The participant's database");
         Found found = client.start(schema, (session, tables) -> {
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
             return new Found(session.dialect(), tables.ensure(session, GuardTable.NAME, GuardedSagaParticipant.class));
         });
-        Lane database = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
-        TransactionOwner owner = logic.action() instanceof TransactionOwner given ? given : null;
-        if (owner == null) { // an owner could not use the spare connection
-            database.reserve();
-        }
+        UserCodeRunner runner = new UserCodeRunner(client, framework);
+        runner.reserve();
+        Lane database = runner.lane();
         GuardTable table = new GuardTable(found.dialect(), found.table(), logic.name());
-        Guard guard =
-                new Guard(table, new LocalTransactions(database, dataSource, found.dialect(), owner), logic, retention);
-        ThreadPoolExecutor workers = client.threads().pool("coordkit-saga-participant", threads, MAX_QUEUE);
-        GuardPurge purge = new GuardPurge(database, table, retention, workers);
+        Guard guard = new Guard(table, runner, logic, retention);
+        ParticipantWorkers workers =
+                new ParticipantWorkers(logic.name(), client.threads(), "coordkit-saga-participant", threads);
+        GuardPurge purge = new GuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(
                 logic.name(), guard, new GuardedCalls(new BranchTurns(found.dialect())), purge, workers, database);

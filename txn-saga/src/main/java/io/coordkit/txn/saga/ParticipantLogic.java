@@ -1,20 +1,18 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.Framework;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.BorrowedConnection;
+import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.tcc.internal.LocalTransaction;
-import io.coordkit.txn.tcc.internal.TransactionOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param compensation null if the action cannot be undone
  */
-@SuppressWarnings("deprecation")
 record ParticipantLogic<Q, R>(
         ParticipantType<Q, R> type,
         GuardedSagaParticipant.Action<Q, R> action,
@@ -30,6 +27,14 @@ record ParticipantLogic<Q, R>(
 
     String name() {
         return type.name();
+    }
+
+    void requireSynchronous(Framework framework) {
+        String shown = "Participant '" + name() + "'";
+        framework.requireSynchronous(shown, action, GuardedSagaParticipant.Action.class);
+        if (compensation != null) {
+            framework.requireSynchronous(shown, compensation, GuardedSagaParticipant.Compensation.class);
+        }
     }
 
     /** Returns the result as bytes; empty if the type has none. */
@@ -40,12 +45,15 @@ record ParticipantLogic<Q, R>(
         } catch (IOException e) {
             throw unsupported(call + " has a request that cannot be read: " + e.getMessage());
         }
-        AtomicReference<R> result = new AtomicReference<>();
-        lend(local, call, mark, lent -> result.set(action.run(new ParticipantContext(call, lent), request)));
+        Optional<R> result = lend(
+                local,
+                call,
+                mark,
+                lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
         try {
             return type.result()
-                    .map(codec ->
-                            Payload.of(codec.write(Objects.requireNonNull(result.get(), "the action returned null"))));
+                    .map(codec -> Payload.of(codec.write(
+                            result.orElseThrow(() -> new IllegalStateException("the action returned null")))));
         } catch (RuntimeException e) {
             throw unsupported(call + " is rolled back, because its result cannot be stored: " + e.getMessage()
                     + ". Correct the action or its codec");
@@ -68,6 +76,7 @@ record ParticipantLogic<Q, R>(
             lend(local, call, mark, lent -> {
                 try {
                     undo.run(new ParticipantContext(call, lent), request, result);
+                    return true;
                 } catch (RefusedException e) {
                     throw new TxnException(call + ": the compensation has refused, but only an action may refuse", e);
                 }
@@ -77,19 +86,11 @@ record ParticipantLogic<Q, R>(
         }
     }
 
-    /** If the logic does something forbidden, such as a commit, the saga learns the reason from a refusal. */
-    private static void lend(
-            LocalTransaction local, SagaCall call, LocalTransaction.Mark mark, TransactionOwner.Work work)
+    private static <T> T lend(
+            LocalTransaction local, SagaCall call, LocalTransaction.Mark mark, LocalTransaction.Code<T> logic)
             throws SQLException {
-        try {
-            local.lend(call.sagaId(), call, mark, work);
-        } catch (RuntimeException | SQLException e) {
-            Optional<String> forbidden = BorrowedConnection.forbidden(e);
-            if (e instanceof RefusedException || forbidden.isEmpty()) {
-                throw e;
-            }
-            throw unsupported(call + " did something forbidden: " + forbidden.get());
-        }
+        local.protect(mark);
+        return GuardedCalls.refusingForbidden(call, () -> local.lend(logic));
     }
 
     private static RefusedException unsupported(String reason) {

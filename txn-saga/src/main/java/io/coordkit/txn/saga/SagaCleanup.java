@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.PurgePace;
 import io.coordkit.saga.SagaAdmin;
@@ -50,13 +51,18 @@ final class SagaCleanup {
         this.options = options;
         this.admin = admin;
         this.reports = reports;
-        this.loop = new BackgroundLoop("clean up finished sagas", options.pollInterval());
+        this.loop = new BackgroundLoop(
+                store.client().threads(),
+                "coordkit-saga-cleanup",
+                "Sagas: could not clean up finished sagas",
+                options.pollInterval(),
+                this::run);
         this.callers = store.client().threads().chores("coordkit-saga-forget", THREADS);
         this.nextWarning = System.nanoTime() + options.lease().toNanos();
     }
 
     void start() {
-        loop.start(store.client().threads(), "coordkit-saga-cleanup", this::run);
+        loop.start();
     }
 
     void sagaFinished() {

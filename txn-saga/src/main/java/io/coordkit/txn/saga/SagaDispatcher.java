@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.BackgroundLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +18,9 @@ import java.util.stream.Collectors;
  */
 final class SagaDispatcher {
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
+
+    /** Many requests in a row share one scan. */
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
 
     /** Sagas whose waits end within this time share one scan. */
     private static final long SHARED_MS = 25;
@@ -39,13 +43,18 @@ final class SagaDispatcher {
         this.engine = engine;
         this.store = store;
         this.interval = interval;
-        this.loop = new BackgroundLoop("look for sagas that are due", interval);
+        this.loop = new BackgroundLoop(
+                store.client().threads(),
+                "coordkit-saga-dispatcher",
+                "Sagas: could not look for sagas that are due",
+                interval,
+                this::scan);
         this.lastHint = System.nanoTime() - interval.toNanos();
         this.lastOrphanScan = lastHint;
     }
 
     void start() {
-        loop.start(store.client().threads(), "coordkit-saga-dispatcher", this::scan);
+        loop.start();
     }
 
     void wake() {
@@ -91,6 +100,7 @@ final class SagaDispatcher {
             }
             handOver(saga);
         }
+        loop.pause(SHORTEST_PAUSE);
         long sinceHint = now - lastHint;
         if (sinceHint < interval.toNanos()) {
             loop.wakeIn(Duration.ofNanos(Math.max(sinceHint, FIRST_LOOK.toNanos())));

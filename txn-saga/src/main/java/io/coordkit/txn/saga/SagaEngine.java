@@ -2,8 +2,11 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
@@ -19,7 +22,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,8 @@ final class SagaEngine {
     final SagaOptions options;
     final SagaReports reports;
     final LocalSteps localSteps;
+    final UserCodeRunner runner;
+    final WorkGate gate = WorkGate.forStartedWork("The engine of the sagas");
     final SagaDispatcher dispatcher;
     final SagaAdmin admin;
 
@@ -57,16 +61,21 @@ final class SagaEngine {
 
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    SagaEngine(SagaStore store, DataSource source, SagaOptions options, CoordObserver observer) {
+    SagaEngine(SagaStore store, SagaOptions options, CoordObserver observer) {
         this.store = store;
         this.options = options;
         this.reports = new SagaReports(observer);
-        this.localSteps = new LocalSteps(store, source, options.host());
+        this.runner = new UserCodeRunner(store.client(), options.framework());
+        this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
         this.admin = new SqlSagaAdmin(store, this::changed, () -> {});
         this.cleanup = new SagaCleanup(store, options, admin, reports);
         this.renewals = new BackgroundLoop(
-                "renew the lease of this process", options.lease().dividedBy(4));
+                store.client().threads(),
+                "coordkit-saga-lease",
+                "Sagas: could not renew the lease of this process",
+                options.lease().dividedBy(4),
+                () -> renew(List.of()));
     }
 
     private static String newOwner() {
@@ -76,8 +85,9 @@ final class SagaEngine {
     }
 
     void start() {
+        runner.reserve();
         store.lane().reserve();
-        renewals.start(store.client().threads(), "coordkit-saga-lease", () -> renew(List.of()));
+        renewals.start();
         dispatcher.start();
         cleanup.start();
     }
@@ -148,7 +158,7 @@ final class SagaEngine {
 
     /** Whether steps may begin. */
     boolean isRunning() {
-        return !isClosed() && options.host().isRunning();
+        return gate.isOpen() && options.framework().isRunning();
     }
 
     void requireOpen() {
@@ -159,6 +169,7 @@ final class SagaEngine {
 
     /** Returns false if the engine was closed before. */
     boolean close() {
+        gate.close();
         if (isClosed.getAndSet(true)) {
             return false;
         }
@@ -166,7 +177,8 @@ final class SagaEngine {
         cleanup.stop();
         renewals.stop();
         pools.values().forEach(StepPool::shutDown);
-        long deadline = System.nanoTime() + CLOSE_WAIT.toNanos();
+        // The waiting tasks now release their sagas, unless they are behind a step that hangs.
+        long deadline = System.nanoTime() + (gate.hasExpiredWork() ? 0 : CLOSE_WAIT.toNanos());
         try {
             for (StepPool pool : pools.values()) {
                 pool.awaitEnd(deadline);
@@ -189,7 +201,7 @@ final class SagaEngine {
                     LogText.brief(e));
         } finally {
             leaseLock.unlock();
-            localSteps.close();
+            runner.release();
             store.lane().release();
         }
     }

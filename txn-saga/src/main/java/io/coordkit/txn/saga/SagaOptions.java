@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.Host;
+import io.coordkit.internal.Framework;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.core.RetrySchedule;
 import java.time.Duration;
@@ -17,4 +17,4 @@ record SagaOptions(
         int maxAttempts,
         int threads,
         int permits,
-        Host host) {}
+        Framework framework) {}

@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Table;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,6 +99,7 @@ final class SagaTable {
     /**
      * As {@link #insert}, but a duplicate does not end the open transaction. The first query spares a running saga the
      * lock on its row. The last one locks, because a plain query may not see a row that was committed meanwhile.
+     * Where the isolation level forbids that, the database ends the transaction with a serialization failure.
      */
     SagaRow insertInTransaction(Statements sql, SagaRow row) throws SQLException {
         Optional<SagaRow> first = find(sql, row.id());
@@ -105,9 +107,22 @@ final class SagaTable {
             return first.get();
         }
         CountedRows rows = new CountedRows(table, List.of("id"), "seen", insertOf(row));
-        return sql.dialect().insertOrCount(sql, rows, List.of(row.id()), valuesOf(row))
-                ? row
-                : select(sql, true, " WHERE id = ? FOR UPDATE", row.id()).get(0);
+        try {
+            return sql.dialect().insertOrCount(sql, rows, List.of(row.id()), valuesOf(row))
+                    ? row
+                    : select(sql, true, " WHERE id = ? FOR UPDATE", row.id()).get(0);
+        } catch (SQLException e) {
+            if (Failure.of(e) != Failure.CONFLICT) {
+                throw e;
+            }
+            throw new SQLTransactionRollbackException(
+                    "Saga '" + row.id()
+                            + "' cannot start in this transaction. Probably another transaction has started it since this one began. Roll back and repeat, or use READ COMMITTED. Cause: "
+                            + Failure.reason(e),
+                    e.getSQLState(),
+                    e.getErrorCode(),
+                    e);
+        }
     }
 
     private String insertOf(SagaRow row) {
@@ -169,15 +184,7 @@ final class SagaTable {
 
     /** Stores a change, unless the row has changed. A mark of doubt counts as a change. */
     boolean write(Statements sql, SagaChange change) throws SQLException {
-        return write(sql, change, change.before.isInDoubt ? " AND doubt = 1" : " AND doubt = 0");
-    }
-
-    /** Stores a change in a transaction that has set the mark of doubt itself. */
-    boolean writeMarked(Statements sql, SagaChange change) throws SQLException {
-        return write(sql, change, "");
-    }
-
-    private boolean write(Statements sql, SagaChange change, String condition) throws SQLException {
+        String condition = change.before.isInDoubt ? " AND doubt = 1" : " AND doubt = 0";
         List<String> sets = new ArrayList<>();
         List<Object> arguments = new ArrayList<>();
         change.columns().forEach((column, value) -> {

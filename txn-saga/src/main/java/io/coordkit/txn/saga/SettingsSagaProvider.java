@@ -3,7 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.Host;
+import io.coordkit.internal.Framework;
 import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
@@ -67,7 +67,7 @@ public final class SettingsSagaProvider implements SagaProvider {
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("coordkit.sagas: " + e.getMessage(), e);
             }
-            return builder.open(Host.of(settings), () -> closeAll(opened));
+            return builder.open(Framework.of(settings), () -> closeAll(opened));
         });
     }
 

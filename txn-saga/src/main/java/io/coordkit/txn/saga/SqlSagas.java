@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.Coordkit;
-import io.coordkit.internal.Host;
+import io.coordkit.internal.Framework;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;
@@ -145,10 +145,10 @@ public final class SqlSagas {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public Sagas open() {
-            return open(Host.NONE, () -> {});
+            return open(Framework.onClassPath(), () -> {});
         }
 
-        Sagas open(Host host, Runnable afterClose) {
+        Sagas open(Framework framework, Runnable afterClose) {
             SagaStore store = SagaStore.open(source, schema, true);
             SagaOptions options = new SagaOptions(
                     Map.copyOf(participants),
@@ -160,10 +160,10 @@ public final class SqlSagas {
                     maxAttempts,
                     threads.orElseGet(() -> defaultThreads(store)),
                     permits,
-                    host);
-            SagaEngine engine = new SagaEngine(store, source, options, observer);
+                    framework);
+            SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
-            return new StandardSagas(engine, source, afterClose);
+            return new StandardSagas(engine, afterClose);
         }
 
         /** Slow steps must not take the connections that the application and the renewals of the lease need. */

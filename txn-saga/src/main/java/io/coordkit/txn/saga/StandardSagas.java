@@ -1,9 +1,9 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Statements;
-import io.coordkit.outbox.internal.FrameworkTransactions;
+import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaRun;
@@ -19,29 +19,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Registers definitions and starts sagas. Thread-safe. */
-final class StandardSagas implements Sagas {
+final class StandardSagas implements Sagas, WorkGate.Owner {
     private final SagaEngine engine;
-    private final DataSource source;
+    private final CallerTransactions transactions;
     private final Runnable afterClose;
-    private final Optional<FrameworkTransactions> framework = ServiceLoader.load(
-                    FrameworkTransactions.class, FrameworkTransactions.class.getClassLoader())
-            .findFirst();
 
     /** The plans, by name and version. */
     private final Map<String, SagaPlan<?>> registered = new ConcurrentHashMap<>();
 
     private final ReentrantLock registration = new ReentrantLock();
 
-    StandardSagas(SagaEngine engine, DataSource source, Runnable afterClose) {
+    StandardSagas(SagaEngine engine, Runnable afterClose) {
         this.engine = engine;
-        this.source = source;
+        this.transactions = new CallerTransactions(engine.runner, engine.store.dialect());
         this.afterClose = afterClose;
     }
 
@@ -104,29 +99,21 @@ final class StandardSagas implements Sagas {
 
     @Override
     public <I> SagaRun start(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
-        try {
-            SagaRun run = startIn(transaction, definition, id, input);
-            engine.dispatcher.expectCommit();
-            return run;
-        } catch (SQLException e) { // Spring commits after a checked exception
-            framework.ifPresent(found -> found.markRollbackOnly(source, transaction));
-            throw e;
-        }
+        SagaRun run = startIn(transaction, definition, id, input);
+        engine.dispatcher.expectCommit();
+        return run;
     }
 
     @Override
     public <I> SagaRun startInTransaction(Saga<I> definition, String id, I input) {
         try {
-            Optional<Connection> current =
-                    framework.isPresent() ? framework.get().connection(source) : Optional.empty();
-            SagaRun run = startIn(
-                    current.orElseThrow(() -> new IllegalStateException("Saga '" + LogText.brief(id) + "' cannot start,"
+            Connection current = transactions
+                    .current()
+                    .orElseThrow(() -> new IllegalStateException("Saga '" + LogText.brief(id) + "' cannot start,"
                             + " because this thread has no transaction of Spring on the data source of the sagas."
-                            + " Begin one, or call start(connection, ...)")),
-                    definition,
-                    id,
-                    input);
-            framework.ifPresent(found -> found.afterCommit(engine.dispatcher::wake));
+                            + " Begin one, or call start(connection, ...)"));
+            SagaRun run = startIn(current, definition, id, input);
+            transactions.afterCommit(current, engine.dispatcher::wake);
             return run;
         } catch (SQLException e) {
             throw new TxnException(
@@ -136,17 +123,16 @@ final class StandardSagas implements Sagas {
 
     private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
         SagaRow row = newRow(planOf(definition), definition, id, input);
-        framework.ifPresent(found -> found.requireNotEnded(source, transaction));
-        if (transaction.getAutoCommit()) {
-            throw new IllegalStateException("Saga '" + id + "' cannot start in the connection's transaction, because it"
-                    + " has auto-commit. Switch that off, or call start without a connection");
-        }
-        Statements sql = new Statements(transaction, engine.store.dialect());
-        return handle(row, engine.store.sagas().insertInTransaction(sql, row), null);
+        SagaRow stored = transactions.store(
+                transaction,
+                "The start of saga '" + id + "'",
+                sql -> engine.store.sagas().insertInTransaction(sql, row));
+        return handle(row, stored, null);
     }
 
     private SagaPlan<?> planOf(Saga<?> definition) {
         engine.requireOpen();
+        engine.gate.markAwaited();
         SagaPlan<?> plan = registered.get(definition.toString());
         if (plan == null || !plan.saga().equals(definition)) {
             throw new IllegalStateException(
@@ -192,6 +178,11 @@ final class StandardSagas implements Sagas {
     public SagaAdmin admin() {
         engine.requireOpen();
         return engine.admin;
+    }
+
+    @Override
+    public WorkGate gate() {
+        return engine.gate;
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaContext;
@@ -14,7 +16,6 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.BorrowedConnection;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;
@@ -52,6 +53,13 @@ final class StepAttempt<I> {
 
     /** Makes the call. Returns the stored change; empty if this process has lost the saga. */
     Optional<SagaChange> run() {
+        Optional<WorkGate.Pass> pass = engine.gate.tryEnter();
+        return pass.isEmpty()
+                ? engine.store(new SagaChange(row).release(Duration.ZERO))
+                : pass.get().run(this::attempt);
+    }
+
+    private Optional<SagaChange> attempt() {
         SagaStep<? super I, ?> step = saga.steps().get(row.stepNo);
         if (step.code() instanceof StepCode.Outside<?, ?> outside && isForgotten(outside.guarantee())) {
             return engine.store(new SagaChange(row)
@@ -63,7 +71,7 @@ final class StepAttempt<I> {
         }
         long began = System.nanoTime();
         try {
-            return engine.options.host().call(saga.name() + "/" + step.name(), () -> call(step));
+            return engine.options.framework().call(saga.name() + "/" + step.name(), () -> call(step));
         } catch (LocalSteps.Overtaken e) {
             outcome = "failed";
             return Optional.empty();
@@ -187,6 +195,9 @@ final class StepAttempt<I> {
                             && !outside.guarantee().isAnswerRepeated());
         }
         outcome = "failed";
+        if (engine.gate.hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
+            return new SagaChange(row).release(Duration.ZERO);
+        }
         Throwable shown = Secrets.hide(LogText.printable(failure));
         String error = LogText.brief(shown);
         SagaChange change = new SagaChange(row).failed(error);
@@ -195,7 +206,7 @@ final class StepAttempt<I> {
         }
         // A forbidden statement, such as a commit, would fail each time.
         boolean isHopeless = row.current().kind() == StepList.Kind.LOCAL
-                && BorrowedConnection.forbidden(failure).isPresent();
+                && LentConnection.forbidden(failure).isPresent();
         if (isHopeless || change.after.attempts >= engine.options.maxAttempts()) {
             return change.stop(SagaRow.Attention.FAILED, error);
         }

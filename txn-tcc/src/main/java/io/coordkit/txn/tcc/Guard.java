@@ -1,21 +1,20 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.BorrowedConnection;
+import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.StepHandles.Business;
-import io.coordkit.txn.tcc.internal.LocalTransaction;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +58,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe if the participant is. Sources: the sub-transaction barrier of DTM, which has one row for each
  * operation; the epochs of Lamport's Paxos, as a fence against a replaced coordinator.
  */
-@SuppressWarnings("deprecation")
 final class Guard<Q, R> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
@@ -130,7 +128,9 @@ final class Guard<Q, R> {
     private Optional<Payload> reserve(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
             throws SQLException {
         requireHome(homes, call);
-        GuardRow row = table.insert(local.sql(), call, GuardRow.State.TRIED) ? null : table.existing(local.sql(), call);
+        GuardRow row = local.insertFirst(() -> table.insert(local.sql(), call, GuardRow.State.TRIED))
+                ? null
+                : table.existing(local.sql(), call);
         if (row == null || row.isNew()) {
             return runTry(local, call, holds);
         }
@@ -146,17 +146,15 @@ final class Guard<Q, R> {
 
     private Optional<Payload> runTry(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
             throws SQLException {
-        AtomicReference<R> returned = new AtomicReference<>();
-        mayRefuse(
-                local,
+        Optional<R> returned = GuardedCalls.refusingForbidden(
                 call,
-                lent -> returned.set(steps.onTry(new StepContext(call, lent, holds), codecs.request(call))));
-        Optional<Payload> result = codecs.write(call, returned.get());
+                () -> lend(local, call, lent -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call))));
+        Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {
             table.storeResult(local.sql(), call, result.get());
         }
         if (holds != null) {
-            holds.check();
+            local.last(holds::check);
         }
         return result;
     }
@@ -209,40 +207,23 @@ final class Guard<Q, R> {
     }
 
     /**
-     * Runs the business logic of a try, which may refuse. If the logic does something forbidden, such as a commit, the
-     * try is refused. The coordinator would repeat a failed try, and every repetition would fail again.
-     */
-    private void mayRefuse(LocalTransaction local, BranchCall call, Business business) throws SQLException {
-        try {
-            lend(local, call, business);
-        } catch (RuntimeException | SQLException e) {
-            Optional<String> forbidden = BorrowedConnection.forbidden(e);
-            if (e instanceof RefusedException || forbidden.isEmpty()) {
-                throw e;
-            }
-            log.error("{} failed, because its business logic did something forbidden: {}", call, forbidden.get(), e);
-            throw new RefusedException(Code.UNSUPPORTED, forbidden.get());
-        }
-    }
-
-    /**
      * Runs the business logic of a confirm or cancel. If the logic refuses, this counts as a failure, and the call is
      * repeated.
      */
     private void mustNotRefuse(LocalTransaction local, BranchCall call, TccSteps.End<Q, R> step) throws SQLException {
         R result = codecs.read(call, storedResult(local, call));
         try {
-            lend(local, call, lent -> step.run(new StepContext(call, lent, null), codecs.request(call), result));
+            lend(local, call, lent -> {
+                step.run(new StepContext(call, lent, null), codecs.request(call), result);
+                return result;
+            });
         } catch (RefusedException e) {
             throw new TxnException(call + " was refused by the participant; only a try may be refused", e);
         }
     }
 
-    private void lend(LocalTransaction local, BranchCall call, Business business) throws SQLException {
-        local.lend(
-                call.gid(),
-                call,
-                (same, inDoubt) -> table.doubt(same, call, inDoubt),
-                connection -> handles.run(local, connection, call, business));
+    private Optional<R> lend(LocalTransaction local, BranchCall call, Business<R> business) throws SQLException {
+        local.protect((sql, inDoubt) -> table.doubt(sql, call, inDoubt));
+        return local.lend(connection -> handles.run(local, connection, call, business));
     }
 }

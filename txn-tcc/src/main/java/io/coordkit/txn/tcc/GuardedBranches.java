@@ -1,48 +1,46 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.PurgePace;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.internal.GuardedCalls;
-import io.coordkit.txn.tcc.internal.LocalTransactions;
-import io.coordkit.txn.tcc.internal.TransactionOwner;
 import java.sql.SQLException;
 import java.util.List;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each call in one local transaction with its {@link Guard}, and repeats it after a deadlock. Thread-safe. */
 final class GuardedBranches implements Branches {
-    private final Lane database;
-    private final LocalTransactions transactions;
+    private final UserCodeRunner runner;
     private final Guard<?, ?> guard;
     private final ReservationTable reservations;
     private final PurgePace pace;
     private final GuardedCalls calls;
+    private final ReservationSweeper sweeper;
 
     private GuardedBranches(
-            Lane database,
-            LocalTransactions transactions,
+            ParticipantRuntime runtime,
+            UserCodeRunner runner,
             Guard<?, ?> guard,
             ReservationTable reservations,
             PurgePace pace) {
-        this.database = database;
-        this.transactions = transactions;
+        this.runner = runner;
         this.guard = guard;
         this.reservations = reservations;
         this.pace = pace;
         this.calls = new GuardedCalls(reservations.turns());
+        this.sweeper = ReservationSweeper.of(runtime, runner.lane(), reservations, pace, this);
     }
 
-    static <Q, R> Branches open(
-            ParticipantRuntime runtime, DataSource source, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
+    static <Q, R> Branches open(ParticipantRuntime runtime, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
+        Framework framework = steps instanceof Framework.Source given ? given.framework() : Framework.onClassPath();
+        framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, TccSteps.class);
         record Found(Dialect dialect, Table table) {}
         Found found = runtime.client().start(runtime.schema(), (session, tables) -> {
             Table table = tables.ensure(session, GuardTable.NAME, GuardedParticipant.class);
@@ -52,22 +50,19 @@ final class GuardedBranches implements Branches {
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
             return new Found(session.dialect(), table);
         });
-        Lane database = runtime.client().lane(Lane.Use.USER_CODE, Limits.MINUTE);
-        TransactionOwner owner = steps instanceof TransactionOwner given ? given : null;
-        if (owner == null) { // an owner could not use the spare connection
-            database.reserve();
-        }
+        UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
+        runner.reserve();
         ReservationTable reservations = new ReservationTable(found.dialect(), found.table(), runtime.name());
         GuardTable table =
                 new GuardTable(found.dialect(), found.table(), runtime.name(), runtime.ttl(), runtime.retention());
         PurgePace pace = new PurgePace(runtime.scheduler()::nanoTime);
         GuardedBranches branches = new GuardedBranches(
-                database,
-                new LocalTransactions(database, source, found.dialect(), owner),
+                runtime,
+                runner,
                 new Guard<>(table, steps, codecs, runtime.homes().keySet()),
                 reservations,
                 pace);
-        ReservationSweeper.start(runtime, database, reservations, pace, branches);
+        branches.sweeper.start();
         return branches;
     }
 
@@ -78,7 +73,7 @@ final class GuardedBranches implements Branches {
 
     @Override
     public List<Reservation> reservations(int limit) {
-        return database.call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.open(sql, limit));
+        return runner.lane().call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.open(sql, limit));
     }
 
     @Override
@@ -91,7 +86,7 @@ final class GuardedBranches implements Branches {
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
         try {
-            return transactions.run(local -> guard.carryOut(local, call, holds));
+            return runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
         }
@@ -99,6 +94,7 @@ final class GuardedBranches implements Branches {
 
     @Override
     public void close() {
-        database.release();
+        sweeper.stop();
+        runner.release();
     }
 }

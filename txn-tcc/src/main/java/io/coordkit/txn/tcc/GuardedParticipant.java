@@ -1,23 +1,24 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.Stages;
+import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.PayloadReader;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.internal.GuardedCalls;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadPoolExecutor;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -44,19 +45,19 @@ import org.jspecify.annotations.Nullable;
  * answers. The guard's rows of ended branches are deleted after the {@link GuardedParticipantBuilder#retention}. After
  * that, a repeated try or cancel is taken for a new one, and a repeated confirm succeeds without effect.
  *
- * <p>If the database does not answer a statement within one minute, the connection is closed. If the data source has a
+ * <p>A statement of the business logic is cancelled if it takes one minute. If the data source has a
  * time limit of its own, that limit applies instead. For servers, this is {@code socketTimeout} in the URL.
  *
  * <p>Business logic runs on the participant's own daemon threads, which exist only while there is work. Thread-safe.
  */
-public final class GuardedParticipant implements BranchEndpoint {
+public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner {
     private final Branches branches;
-    private final ThreadPoolExecutor workers;
+    private final ParticipantWorkers workers;
     private final Scheduler scheduler;
     private final @Nullable TryLocks locks;
 
     /** @param locks null if tries need no locks */
-    GuardedParticipant(Branches branches, ThreadPoolExecutor workers, Scheduler scheduler, @Nullable TryLocks locks) {
+    GuardedParticipant(Branches branches, ParticipantWorkers workers, Scheduler scheduler, @Nullable TryLocks locks) {
         this.branches = branches;
         this.workers = workers;
         this.scheduler = scheduler;
@@ -83,6 +84,7 @@ public final class GuardedParticipant implements BranchEndpoint {
      */
     public static <P> GuardedParticipantBuilder<P> on(
             DataSource dataSource, TccParticipant<P> business, PayloadReader<P> reader) {
+        Framework.onClassPath().requireSynchronous("The participant", business, TccParticipant.class);
         TccSteps<P, Void> steps = TccSteps.of(
                 (step, payload) -> {
                     business.onTry(step.handle(), step.call(), payload);
@@ -115,7 +117,7 @@ public final class GuardedParticipant implements BranchEndpoint {
     private static <Q, R> GuardedParticipantBuilder<Q> builder(
             DataSource dataSource, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
         return new GuardedParticipantBuilder<>(
-                dataSource, codecs, runtime -> GuardedBranches.open(runtime, dataSource, steps, codecs));
+                dataSource, codecs, runtime -> GuardedBranches.open(runtime, steps, codecs));
     }
 
     @Override
@@ -137,13 +139,15 @@ public final class GuardedParticipant implements BranchEndpoint {
 
     private CompletableFuture<TryReply> answer(BranchCall call) {
         LogContext context = LogContext.here(call.gid());
+        WorkGate gate = workers.gateFor(call);
         return locks == null || call.operation() != Operation.TRY
-                ? answer(call, context, null)
-                : locks.around(call, holds -> answer(call, context, holds));
+                ? answer(gate, call, context, null)
+                : locks.around(call, holds -> answer(gate, call, context, holds));
     }
 
-    private CompletableFuture<TryReply> answer(BranchCall call, LogContext context, @Nullable MultiHold holds) {
-        return GuardedCalls.submit(workers, call, () -> context.call(() -> branches.answer(call, holds)));
+    private CompletableFuture<TryReply> answer(
+            WorkGate gate, BranchCall call, LogContext context, @Nullable MultiHold holds) {
+        return workers.submit(gate, call, () -> context.call(() -> branches.answer(call, holds)));
     }
 
     /** Returns false, because {@link #call} only passes the call to the participant's own threads. */
@@ -161,14 +165,23 @@ public final class GuardedParticipant implements BranchEndpoint {
         return branches.reservations(limit);
     }
 
-    /** Accepts no more calls, and asks for no more outcomes. Running and waiting calls are finished. */
+    /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
+    @Override
+    public WorkGate gate() {
+        return workers.served();
+    }
+
+    /**
+     * Accepts no more calls, and waits up to 5 s for the running and waiting ones. A call that takes longer is rolled back,
+     * and its caller repeats it. Idempotent.
+     */
     @Override
     public void close() {
         scheduler.close();
         if (locks != null) {
             locks.close();
         }
-        workers.shutdown();
+        workers.close();
         branches.close();
     }
 }

@@ -6,6 +6,7 @@ import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.core.internal.Locking;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
@@ -14,7 +15,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class GuardedParticipantBuilder<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
-    private static final int MAX_QUEUE = 10_000;
 
     private static final Duration MIN_TTL = Duration.ofMillis(10);
     private static final Duration MIN_RETENTION = Duration.ofMinutes(1);
@@ -191,7 +190,7 @@ public final class GuardedParticipantBuilder<P> {
                     + " but not both");
         }
         SqlClient client = new SqlClient(dataSource, "The participant's database");
-        ThreadPoolExecutor workers = client.threads().pool("coordkit-participant", threads, MAX_QUEUE);
+        ParticipantWorkers workers = new ParticipantWorkers(name, client.threads(), "coordkit-participant", threads);
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
         Branches branches;
         try {
@@ -199,7 +198,7 @@ public final class GuardedParticipantBuilder<P> {
                     name, client, schema, ttl, retention, Map.copyOf(homes), workers, scheduler));
         } catch (RuntimeException e) {
             scheduler.close();
-            workers.shutdown();
+            workers.close();
             throw e;
         }
         log.info("Participant '{}' uses up to {} connections at the same time", name, threads);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.PurgePace;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Table;
@@ -11,10 +12,10 @@ import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.internal.BranchTurns;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ final class OutsideBranches implements Branches {
     private final boolean hasResults;
     private final Set<String> homes;
     private final PurgePace pace;
+    private final ReservationSweeper sweeper;
 
     /** Keeps the repeats of a slow call from using up the threads. Correctness does not depend on it. */
     private final BranchTurns sameCalls = BranchTurns.always();
@@ -63,12 +65,15 @@ final class OutsideBranches implements Branches {
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
         pace = new PurgePace(runtime.scheduler()::nanoTime);
+        sweeper = ReservationSweeper.of(runtime, database, reservations, pace, this);
     }
 
     static <Q, R> Opener opener(OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs, OutsideGuarantee guarantee) {
         return new Opener() {
             @Override
             public Branches open(ParticipantRuntime runtime) {
+                Framework.onClassPath()
+                        .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
                 Found found = runtime.client()
                         .start(
                                 runtime.schema(),
@@ -76,7 +81,7 @@ final class OutsideBranches implements Branches {
                                         sql.dialect(), tables.ensure(sql, OutsideTable.NAME, OutsideSteps.class)));
                 OutsideBranches branches = new OutsideBranches(runtime, found, steps, codecs, guarantee);
                 branches.database.reserve();
-                ReservationSweeper.start(runtime, branches.database, branches.reservations, branches.pace, branches);
+                branches.sweeper.start();
                 return branches;
             }
 
@@ -151,6 +156,7 @@ final class OutsideBranches implements Branches {
 
     @Override
     public void close() {
+        sweeper.stop();
         database.release();
     }
 }

@@ -2,11 +2,11 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.time.Scheduler;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /**
  * The settings and threads of one participant; see {@link GuardedParticipantBuilder}.
@@ -20,5 +20,5 @@ record ParticipantRuntime(
         Duration ttl,
         Duration retention,
         Map<String, InquiryEndpoint> homes,
-        Executor workers,
+        ParticipantWorkers workers,
         Scheduler scheduler) {}

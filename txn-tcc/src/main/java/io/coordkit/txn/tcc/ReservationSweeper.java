@@ -1,13 +1,14 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Repeats;
-import io.coordkit.time.Scheduler;
-import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.Answers;
 import io.coordkit.txn.coordinator.DetachedInquiries;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -16,12 +17,8 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,33 +50,29 @@ final class ReservationSweeper {
     private final Lane database;
     private final ReservationTable table;
     private final Map<String, InquiryEndpoint> homes;
-    private final Scheduler scheduler;
-    private final Executor threads;
+    private final BackgroundLoop sweeps;
+
+    /** Apart from the sweeps, because a purge may take long. */
+    private final BackgroundLoop purges;
+
     private final Consumer<BranchCall> end;
     private final Duration retention;
     private final Duration pause;
     private final Backoff backoff;
     private final PurgePace pace;
-    private final ReentrantLock tidying = new ReentrantLock();
-    /**
-     * The branches in doubt that were already reported. This set and {@link #nextPurge} are guarded by
-     * {@link #tidying}.
-     */
-    private final Set<String> inDoubt = new HashSet<>();
 
-    private long nextPurge;
+    /** The branches in doubt that were already reported. Only the thread of the purges uses this set. */
+    private final Set<String> inDoubt = new HashSet<>();
 
     /**
      * @param homes the endpoints for inquiries, by the name of the log
-     * @param threads run the statements on the participant's database
-     * @param end carries out a confirm or a cancel
+     * @param end begins a confirm or a cancel
      */
     ReservationSweeper(
             Lane database,
             ReservationTable table,
             Map<String, InquiryEndpoint> homes,
-            Scheduler scheduler,
-            Executor threads,
+            Threads threads,
             Consumer<BranchCall> end,
             Duration ttl,
             Duration retention,
@@ -87,52 +80,62 @@ final class ReservationSweeper {
         this.database = database;
         this.table = table;
         this.homes = Map.copyOf(homes);
-        this.scheduler = scheduler;
-        this.nextPurge = scheduler.nanoTime();
+
         this.pace = pace;
-        this.threads = threads;
+
         this.end = end;
         this.retention = retention;
         this.pause = clamp(ttl.dividedBy(PAUSES_PER_TTL), SHORTEST_PAUSE, LONGEST_PAUSE);
         // Short enough that reservations of a dead coordinator do not stay much longer than its lease.
         this.backoff = Backoff.forFailures(pause, clamp(ttl, LONGEST_PAUSE, LONGEST_INQUIRY_PAUSE));
+        this.sweeps = new BackgroundLoop(
+                threads, "coordkit-participant-sweep", "Reservations could not be checked", pause, this::sweep);
+        this.purges = new BackgroundLoop(
+                threads,
+                "coordkit-participant-purge",
+                "Rows of ended branches could not be deleted",
+                PURGE_PAUSE,
+                this::tidy);
     }
 
-    /** Starts the sweeps of a participant. They end when its scheduler is closed. */
-    static void start(
+    static ReservationSweeper of(
             ParticipantRuntime runtime, Lane database, ReservationTable table, PurgePace pace, Branches branches) {
-        new ReservationSweeper(
-                        database,
-                        table,
-                        DetachedInquiries.of(runtime.homes(), runtime.scheduler()),
-                        runtime.scheduler(),
-                        runtime.workers(),
-                        call -> end(branches, call),
-                        runtime.ttl(),
-                        // The retention counts from the deadline, and a branch may end that much earlier.
-                        runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
-                        pace)
-                .start();
+        return new ReservationSweeper(
+                database,
+                table,
+                DetachedInquiries.of(runtime.homes(), runtime.scheduler()),
+                runtime.client().threads(),
+                call -> end(runtime.workers(), branches, call),
+                runtime.ttl(),
+                // The retention counts from the deadline, and a branch may end that much earlier.
+                runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
+                pace);
     }
 
-    /** Schedules the next sweep. */
     void start() {
-        scheduler.schedule(pause, () -> {
-            if (!isTaken(this::sweep)) {
-                start(); // later, when a thread is free; the scheduler drops this if the participant is closed
-            }
-        });
+        sweeps.pause(pause);
+        purges.pause(pause);
+        if (!homes.isEmpty()) {
+            sweeps.start();
+        }
+        purges.start();
+    }
+
+    void stop() {
+        sweeps.stop();
+        purges.stop();
     }
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
-    private static void end(Branches branches, BranchCall call) {
-        try {
-            if (branches.answer(call, null).reply() instanceof BranchReply.Refused refused) {
-                logger.info("{} after an inquiry was refused: {}", call, refused.reason());
-            }
-        } catch (TxnException e) {
-            logger.warn("{} after an inquiry failed. The log is asked again later", call, e);
-        }
+    private static void end(ParticipantWorkers workers, Branches branches, BranchCall call) {
+        var unused = workers.submit(workers.served(), call, () -> branches.answer(call, null))
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        logger.warn("{} after an inquiry failed. The log is asked again later", call, failure);
+                    } else if (answer.reply() instanceof BranchReply.Refused refused) {
+                        logger.info("{} after an inquiry was refused: {}", call, refused.reason());
+                    }
+                });
     }
 
     private static Duration clamp(Duration duration, Duration shortest, Duration longest) {
@@ -142,40 +145,8 @@ final class ReservationSweeper {
         return duration.compareTo(longest) > 0 ? longest : duration;
     }
 
-    private boolean isTaken(Runnable task) {
-        try {
-            threads.execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            logger.debug("The participant is closed or all its threads are busy. Its reservations are checked later");
-            return false;
-        }
-    }
-
     private void sweep() {
-        try {
-            if (!homes.isEmpty()) {
-                List<Reservation> due = database.call(AFTER_CONTENTION, sql -> table.due(sql, BATCH));
-                due.forEach(this::inquireAlone);
-            }
-        } catch (RuntimeException e) {
-            logger.warn(
-                    "Reservations could not be checked, next attempt in {} ms: {}", pause.toMillis(), e.getMessage());
-        } finally {
-            start(); // before the purge, which may take long
-        }
-        if (tidying.tryLock()) {
-            try {
-                tidy();
-            } catch (RuntimeException e) {
-                logger.warn(
-                        "Rows of ended branches could not be deleted, next attempt in {}: {}",
-                        PURGE_PAUSE,
-                        e.getMessage());
-            } finally {
-                tidying.unlock();
-            }
-        }
+        database.call(AFTER_CONTENTION, sql -> table.due(sql, BATCH)).forEach(this::inquireAlone);
     }
 
     /** Makes one inquiry. Catches failures such as lock timeouts, so that the other reservations are still checked. */
@@ -192,23 +163,20 @@ final class ReservationSweeper {
         }
     }
 
-    /** Reports branches in doubt and deletes old rows. This happens only with some sweeps. */
+    /** Reports branches in doubt and deletes old rows. */
     private void tidy() {
-        long now = scheduler.nanoTime();
-        if (now - nextPurge >= 0) {
-            nextPurge = now + PURGE_PAUSE.toNanos();
-            database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH)).stream()
-                    .filter(inDoubt::add)
-                    .forEach(branch -> logger.error("{}: {}", branch, table.doubt()));
-            PurgePace.Purged purged = pace.purge(
-                    PURGE_PAUSE_IN_BACKLOG,
-                    () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgePace.BATCH)));
-            if (!purged.isComplete()) {
-                nextPurge = now + PURGE_PAUSE_IN_BACKLOG.toNanos();
-            }
-            if (purged.rows() > 0) {
-                logger.info("{} rows of branches that ended {} ago were purged", purged.rows(), retention);
-            }
+
+        database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH)).stream()
+                .filter(inDoubt::add)
+                .forEach(branch -> logger.error("{}: {}", branch, table.doubt()));
+        PurgePace.Purged purged = pace.purge(
+                PURGE_PAUSE_IN_BACKLOG,
+                () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgePace.BATCH)));
+        if (!purged.isComplete()) {
+            purges.wakeIn(PURGE_PAUSE_IN_BACKLOG);
+        }
+        if (purged.rows() > 0) {
+            logger.info("{} rows of branches that ended {} ago were purged", purged.rows(), retention);
         }
     }
 
@@ -280,6 +248,6 @@ final class ReservationSweeper {
                 reservation.branch(),
                 attempt,
                 reply);
-        var unused = isTaken(() -> end.accept(call)); // otherwise the next inquiry repeats it
+        end.accept(call);
     }
 }

@@ -1,10 +1,11 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.tcc.internal.LocalTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.transaction.DelegatingTransactionHandler;
@@ -31,18 +32,20 @@ final class StepHandles {
 
     /** The business logic of one operation. */
     @FunctionalInterface
-    interface Business {
-        void run(Handle lent) throws SQLException;
+    interface Business<R> {
+        @Nullable
+        R run(Handle lent) throws SQLException;
     }
 
     private record Step(LocalTransaction local, Connection lent, BranchCall call) {}
 
     /** @param lent the wrapper of the transaction's connection */
-    void run(LocalTransaction local, Connection lent, BranchCall call, Business business) throws SQLException {
+    <R> Optional<R> run(LocalTransaction local, Connection lent, BranchCall call, Business<R> business)
+            throws SQLException {
         Step outer = CURRENT.get(); // business logic can call another participant
         CURRENT.set(new Step(local, lent, call));
         try {
-            business.run(jdbi.open());
+            return Optional.ofNullable(business.run(jdbi.open()));
         } finally {
             CURRENT.set(outer);
         }

@@ -9,8 +9,8 @@ import io.coordkit.internal.sql.Tables;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
-import io.coordkit.testkit.time.ManualScheduler;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -74,27 +74,31 @@ class PostgreSqlPurgeTest {
     @Test
     void aBacklog_isDeletedInPortions_oneEachSecond() throws SQLException {
         String oldRows = "SELECT COUNT(*) FROM coordkit_tcc_guard WHERE updated_ms = 1";
-        ManualScheduler time = new ManualScheduler();
+
         AtomicLong slow = new AtomicLong();
         PurgePace pace = new PurgePace(() -> slow.addAndGet(SECOND.toNanos()));
         SqlClient client = new SqlClient(source, "The participant's database");
         var unused = client.start(Optional.empty(), (session, tables) -> true);
         Lane database = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
-        new ReservationSweeper(
-                        database,
-                        table,
-                        Map.of(),
-                        time,
-                        Runnable::run,
-                        call -> {},
-                        Duration.ofMinutes(1),
-                        RETENTION,
-                        pace)
-                .start();
+        ReservationSweeper sweeper = new ReservationSweeper(
+                database, table, Map.of(), client.threads(), call -> {}, Duration.ofMinutes(1), RETENTION, pace);
+        long began = System.nanoTime();
 
-        time.advance(SECOND);
-        assertThat(number(oldRows)).isEqualTo(4_000);
-        time.advance(SECOND);
-        assertThat(number(oldRows)).isEqualTo(3_000);
+        sweeper.start();
+        try {
+            Patiently.await("three portions", SECOND.multipliedBy(15), () -> rowsLeft(oldRows) <= 2_000);
+        } finally {
+            sweeper.stop();
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(SECOND.multipliedBy(3));
+    }
+
+    private long rowsLeft(String query) {
+        try {
+            return number(query);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

@@ -8,7 +8,8 @@ import java.time.Duration;
 /**
  * Sets what Coordkit's statements need on a connection, which may come in any state, and restores it afterwards. The
  * isolation level and the schema stay as they are: statements are repeated after serialization failures, and name their
- * schema. Not thread-safe.
+ * schema. Only READ UNCOMMITTED is raised for Coordkit's own statements. They would otherwise wait for the rows of open
+ * transactions, or act on a decision that is rolled back. Not thread-safe.
  */
 final class ConnectionState {
     private final Connection connection;
@@ -17,6 +18,8 @@ final class ConnectionState {
     private boolean autoCommitBefore = true;
     private boolean autoCommit = true;
     private boolean wasReadOnly;
+    private boolean readsUncommitted;
+    private boolean hidesUncommitted;
 
     ConnectionState(Borrowed borrowed, Limits limits) {
         this.connection = borrowed.connection();
@@ -40,6 +43,21 @@ final class ConnectionState {
         }
     }
 
+    /** Asks for the isolation level, which takes a round trip with some drivers. Returns true if it must be raised. */
+    boolean checkIsolation(Dialect dialect) throws SQLException {
+        readsUncommitted = dialect.readsUncommitted(connection);
+        return readsUncommitted;
+    }
+
+    /** No transaction may be open if this changes the level. */
+    void hideUncommitted(boolean hides) throws SQLException {
+        if (readsUncommitted && hidesUncommitted != hides) {
+            connection.setTransactionIsolation(
+                    hides ? Connection.TRANSACTION_READ_COMMITTED : Connection.TRANSACTION_READ_UNCOMMITTED);
+            hidesUncommitted = hides;
+        }
+    }
+
     boolean cameWithAutoCommit() {
         return autoCommitBefore;
     }
@@ -58,6 +76,7 @@ final class ConnectionState {
 
     void restore() throws SQLException {
         setAutoCommit(autoCommitBefore);
+        hideUncommitted(false);
         if (wasReadOnly) {
             connection.setReadOnly(true);
         }

@@ -3,8 +3,10 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.time.Uninterruptibly;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Borrows the connections of one client, and gives them back. An application's data source is only called on the
  * client's own threads. On a caller's thread, it could return the connection of the caller's transaction, or of the
- * caller's tenant. Thread-safe.
+ * caller's tenant. The exception is {@link #openAsCaller}. Thread-safe.
  */
 final class Connections {
     private static final int BORROWERS = 32;
@@ -40,6 +42,9 @@ final class Connections {
     private volatile @Nullable Dialect dialect;
     private volatile Optional<KnownPool> pool = Optional.empty();
     private volatile boolean mayBeReadOnly;
+
+    /** True until the first connection shows that the pool has a higher isolation level. */
+    private volatile boolean mayReadUncommitted = true;
 
     Connections(DataSource source) {
         this.source = source;
@@ -73,12 +78,28 @@ final class Connections {
      * @throws NoConnectionException if the data source gives none
      */
     Session open(@Nullable Spare spare, boolean spareFirst, Limits limits) throws SQLException {
-        Borrowed borrowed = borrow(spare, spareFirst);
+        return prepare(borrow(spare, spareFirst), limits);
+    }
+
+    /** Borrows a connection on this thread, so that the data source can choose or prepare it for the caller. */
+    Session openAsCaller(Limits limits) throws SQLException {
+        return prepare(fromSource(), limits);
+    }
+
+    /** Limits the statements on a connection that a framework has borrowed. */
+    AdoptedConnection adopt(Connection connection, Limits limits) throws SQLException {
+        return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), limits, overruns);
+    }
+
+    private Session prepare(Borrowed borrowed, Limits limits) throws SQLException {
         ConnectionState state = new ConnectionState(borrowed, limits);
         try {
             boolean isFirst = dialect == null;
             Dialect known = dialect(borrowed);
             state.prepare(known, isFirst || mayBeReadOnly);
+            if (mayReadUncommitted && !state.checkIsolation(known) && isFirst) {
+                mayReadUncommitted = false;
+            }
             Session session = new Session(this, borrowed, state, known);
             overruns.watch(session);
             return session;

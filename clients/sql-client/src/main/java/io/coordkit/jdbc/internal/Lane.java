@@ -3,6 +3,8 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -80,8 +82,13 @@ public final class Lane {
      *     database's exception, for {@link Failure#of}. Other unchecked exceptions of the work are thrown as they are
      */
     public <T> T call(Repeats repeats, Work<T> work) {
+        return repeat(repeats, attempt -> once(work));
+    }
+
+    /** As {@link #call}, for work that borrows its connections itself. */
+    public <T> T repeat(Repeats repeats, Repeats.Attempt<T> work) {
         try {
-            return repeats.run(attempt -> once(work));
+            return repeats.run(work);
         } catch (CoordException e) {
             throw e;
         } catch (SQLException | RuntimeException e) {
@@ -99,11 +106,25 @@ public final class Lane {
      * @throws NoConnectionException if the work has not begun
      */
     public <T> T once(Work<T> work) throws SQLException {
+        return once(this::open, work);
+    }
+
+    private static <T> T once(Statements.Call<Session> opener, Work<T> work) throws SQLException {
         return Repeats.AFTER_READ_ONLY.run(attempt -> {
-            try (Session session = open()) {
+            try (Session session = opener.run()) {
                 return run(session, work);
             }
         });
+    }
+
+    /** As {@link #once(Work)}, on the connection that the data source gives to this thread. It never is the spare one. */
+    public <T> T onceAsCaller(Work<T> work) throws SQLException {
+        return once(() -> connections.openAsCaller(limits), work);
+    }
+
+    /** Applies this lane's limits to a connection that a framework has borrowed. */
+    public AdoptedConnection adopt(Connection connection) throws SQLException {
+        return connections.adopt(connection, limits);
     }
 
     static <T> T run(Session session, Work<T> work) throws SQLException {
@@ -169,7 +190,7 @@ public final class Lane {
     }
 
     /** Whether work of this lane can run even if callers hold all connections of the pool. */
-    boolean isIndependent() {
+    public boolean isIndependent() {
         Reserved mine = reserved.get();
         return connections.source() instanceof OwnSource
                 || (mine != null && mine.spare().hasConnection());

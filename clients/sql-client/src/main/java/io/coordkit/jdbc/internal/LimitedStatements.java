@@ -8,16 +8,17 @@ import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Statements that are ended on the server if they take too long, while {@link Overruns} watches them. A statement that
- * was cancelled fails, also if the server reports success. Not thread-safe.
+ * was cancelled fails, also if the server reports success. Only {@link #runForUser} is thread-safe.
  */
 public class LimitedStatements extends Statements {
     private final Duration answerLimit;
-    private final AtomicReference<@Nullable RunningCall> running = new AtomicReference<>();
+    private final Queue<RunningCall> running = new ConcurrentLinkedQueue<>();
 
     /** @param answerLimit how long the connection waits for an answer */
     protected LimitedStatements(Connection connection, Dialect dialect, Duration answerLimit) {
@@ -27,29 +28,71 @@ public class LimitedStatements extends Statements {
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
-        RunningCall mine = new RunningCall(this, statement, answerLimit);
-        running.set(mine);
-        T result;
-        try {
-            result = call.run();
-        } catch (SQLException e) {
-            throw isCancelled(mine) ? mine.tooLong(e) : e;
-        } catch (RuntimeException | Error e) {
-            isCancelled(mine);
-            throw e;
-        }
-        if (isCancelled(mine)) {
-            throw mine.tooLong(null);
-        }
+        T result = limited(
+                new RunningCall(this, statement, answerLimit),
+                call,
+                "Look for locked rows, a missing standby, or a network failure");
         if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
             throw new SQLTimeoutException("The commit was cancelled while it waited for a standby. It may stand");
         }
         return result;
     }
 
+    /** How long the connection waits for an answer. */
+    public final Duration answerLimit() {
+        return answerLimit;
+    }
+
+    /**
+     * Runs a statement of the application.
+     *
+     * @param ownLimit the statement's query timeout, or zero. It replaces a shorter limit, unless the data source has set that
+     */
+    public final <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
+        if (isSetBySource() || ownLimit.compareTo(answerLimit) < 0) {
+            return limited(new RunningCall(this, statement, answerLimit), call, Limits.ADVICE);
+        }
+        waitForAnswers(ownLimit.plus(answerLimit)); // the driver cancels this statement itself
+        try {
+            return call.run();
+        } finally {
+            try {
+                waitForAnswers(answerLimit);
+            } catch (SQLException e) {
+                notRestored(e);
+            }
+        }
+    }
+
+    /** Whether the limit is that of the data source, and not Coordkit's default. */
+    boolean isSetBySource() {
+        return true;
+    }
+
+    final void waitForAnswers(Duration limit) throws SQLException {
+        connection().setNetworkTimeout(Runnable::run, (int) Math.min(Integer.MAX_VALUE, limit.toMillis()));
+    }
+
+    private <T> T limited(RunningCall mine, Call<T> call, String advice) throws SQLException {
+        running.add(mine);
+        T result;
+        try {
+            result = call.run();
+        } catch (SQLException e) {
+            throw isCancelled(mine) ? mine.tooLong(advice, e) : e;
+        } catch (RuntimeException | Error e) {
+            isCancelled(mine);
+            throw e;
+        }
+        if (isCancelled(mine)) {
+            throw mine.tooLong(advice, null);
+        }
+        return result;
+    }
+
     /** If the call was cancelled, waits until the server has that message. It could hit a later statement otherwise. */
     private boolean isCancelled(RunningCall mine) {
-        if (running.compareAndSet(mine, null)) {
+        if (running.remove(mine)) {
             return false;
         }
         if (!mine.awaitCancel()) {
@@ -60,9 +103,7 @@ public class LimitedStatements extends Statements {
 
     /** If the running call is overdue, returns the task that ends it. Any thread may call this. */
     Optional<Runnable> overrun() {
-        RunningCall call = running.get();
-        return call != null && call.isOverdue() && running.compareAndSet(call, null)
-                ? Optional.of(call::cancel)
-                : Optional.empty();
+        RunningCall call = running.peek();
+        return call != null && call.isOverdue() && running.remove(call) ? Optional.of(call::cancel) : Optional.empty();
     }
 }

@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.Failure;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When work runs again after a failure. There is a short random pause between attempts. An interrupt ends the attempts,
@@ -40,13 +41,13 @@ public record Repeats(Duration time, int leastAttempts, Predicate<Exception> aft
 
     /** One run of the work. */
     @FunctionalInterface
-    public interface Attempt<T> {
+    public interface Attempt<T extends @Nullable Object> {
         /** Runs the attempt with this number, which counts from 1. */
         T run(int number) throws SQLException;
     }
 
     /** Returns the result of the first attempt that succeeds, or throws the failure of the last one. */
-    public <T> T run(Attempt<T> attempt) throws SQLException {
+    public <T extends @Nullable Object> T run(Attempt<T> attempt) throws SQLException {
         long began = System.nanoTime();
         for (int number = 1; ; number++) {
             try {

@@ -59,11 +59,10 @@ final class RunningCall {
     }
 
     /** The failure of a cancelled call. Even one that reports success may not have reached the standby. */
-    SQLException tooLong(@Nullable SQLException answer) {
+    SQLException tooLong(String advice, @Nullable SQLException answer) {
         return new SQLTimeoutException(
                 "no answer within " + TimeUnit.NANOSECONDS.toMillis(allowedNanos) + " ms, so the statement was"
-                        + " cancelled, with an unknown result. Look for locked rows, a missing standby, or a network"
-                        + " failure",
+                        + " cancelled, with an unknown result. " + advice,
                 answer == null ? null : answer.getSQLState(),
                 answer);
     }

@@ -7,8 +7,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,12 +22,12 @@ public final class Session extends LimitedStatements implements AutoCloseable {
     private final Connections owner;
     private final Borrowed borrowed;
     private final ConnectionState state;
-    private final List<Runnable> afterCommit = new ArrayList<>(0);
-    private final List<Runnable> afterRollback = new ArrayList<>(0);
-    private final List<Runnable> due = new ArrayList<>(0);
+
     private Health health = Health.GOOD;
     private @Nullable Spare keeper;
     private boolean isInTransaction;
+    private boolean hasEnded;
+    private boolean runsUserCode;
     private boolean isClosed;
 
     /** What is known about the connection, from the best to the worst. */
@@ -55,47 +53,50 @@ public final class Session extends LimitedStatements implements AutoCloseable {
 
     /** As {@link #inTransaction(Call)}, with a setting that applies until the transaction has ended. */
     public <T> T inTransaction(Setting setting, Call<T> work) throws SQLException {
+        return rollingBackUnlessEnded(setting, () -> {
+            T result = work.run();
+            commit();
+            return result;
+        });
+    }
+
+    /** Runs the application's code in one transaction, which is rolled back unless the work calls {@link #commit}. */
+    public <T> T inTransactionOfUser(Setting setting, Call<T> work) throws SQLException {
+        runsUserCode = true;
+        try {
+            return rollingBackUnlessEnded(setting, work);
+        } finally {
+            runsUserCode = false;
+        }
+    }
+
+    private <T> T rollingBackUnlessEnded(Setting setting, Call<T> work) throws SQLException {
         isInTransaction = true;
         try {
             requireMode();
-            return with(setting, () -> commitOrRollBack(work));
+            return with(setting, () -> {
+                hasEnded = false;
+                try {
+                    return work.run();
+                } finally {
+                    if (!hasEnded) {
+                        rollback();
+                    }
+                }
+            });
         } finally {
             isInTransaction = false;
         }
     }
 
-    private <T> T commitOrRollBack(Call<T> work) throws SQLException {
-        boolean isCommitted = false;
-        try {
-            T result = work.run();
-            commit();
-            isCommitted = true;
-            return result;
-        } finally {
-            if (!isCommitted) {
-                rollback();
-            }
-        }
-    }
-
-    private void commit() throws SQLException {
+    /** Commits the open transaction. */
+    public void commit() throws SQLException {
         Connection connection = connection();
-        try {
-            run(null, () -> {
-                connection.clearWarnings();
-                connection.commit();
-                return true;
-            });
-            due.addAll(afterCommit);
-        } catch (SQLException e) {
-            if (dialect().isRefusedCommit(e)) {
-                due.addAll(afterRollback);
-            }
-            throw e;
-        } finally {
-            afterCommit.clear();
-            afterRollback.clear(); // a commit that fails in another way may have succeeded
-        }
+        hasEnded = run(null, () -> {
+            connection.clearWarnings();
+            connection.commit();
+            return true;
+        });
     }
 
     /** Rolls back what the open transaction has written so far. If that fails, the connection is dropped. */
@@ -105,19 +106,7 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
             notRestored(e);
         }
-        due.addAll(afterRollback);
-        afterCommit.clear();
-        afterRollback.clear();
-    }
-
-    /** Runs the action if the open transaction is committed, once the connection is given back. */
-    public void afterCommit(Runnable action) {
-        afterCommit.add(action);
-    }
-
-    /** Runs the action if the open transaction is rolled back, once the connection is given back. */
-    public void afterRollback(Runnable action) {
-        afterRollback.add(action);
+        hasEnded = true;
     }
 
     /** Runs statements that wait at most this long for a row that another transaction has locked, in whole seconds. */
@@ -131,12 +120,14 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         if (health == Health.BROKEN) {
             throw new SQLException("The connection is lost", "08003");
         }
+        state.hideUncommitted(!runsUserCode);
         state.setAutoCommit(!isInTransaction);
     }
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         requireMode();
+        hasEnded = false;
         return super.run(statement, call);
     }
 
@@ -159,6 +150,11 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         }
     }
 
+    @Override
+    boolean isSetBySource() {
+        return borrowed.networkTimeout() != 0;
+    }
+
     boolean cameWithAutoCommit() {
         return state.cameWithAutoCommit();
     }
@@ -168,7 +164,7 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         keeper = place;
     }
 
-    /** Gives the connection back as it came, and then runs the actions that are due. */
+    /** Gives the connection back as it came. */
     @Override
     public void close() {
         if (isClosed) {
@@ -183,12 +179,5 @@ public final class Session extends LimitedStatements implements AutoCloseable {
             }
         }
         owner.giveBack(this, borrowed, health, keeper);
-        for (Runnable action : due) {
-            try {
-                action.run();
-            } catch (RuntimeException e) {
-                log.error("An action after the end of a transaction failed. The transaction's outcome stands", e);
-            }
-        }
     }
 }

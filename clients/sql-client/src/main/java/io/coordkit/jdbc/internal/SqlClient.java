@@ -29,6 +29,7 @@ public final class SqlClient {
 
     private final Connections connections;
     private final String database;
+    private final SameDatabase sameDatabase;
 
     /**
      * Does not connect yet.
@@ -39,6 +40,7 @@ public final class SqlClient {
     public SqlClient(DataSource source, String database) {
         this.connections = new Connections(source);
         this.database = database;
+        this.sameDatabase = new SameDatabase(lane(Lane.Use.STATEMENTS, Limits.MINUTE));
     }
 
     /** Finds, creates or checks a part's tables. */
@@ -81,8 +83,9 @@ public final class SqlClient {
 
     private <T> T start(Session session, Optional<String> schema, Start<T> start) throws SQLException {
         return Lane.run(session, same -> {
-            String place = JdbcUrl.place(
-                    String.valueOf(session.connection().getMetaData().getURL()));
+            String url = String.valueOf(session.connection().getMetaData().getURL());
+            sameDatabase.add(url);
+            String place = JdbcUrl.place(url);
             session.dialect().requireDurable(session, place, log::warn);
             Tables tables = Tables.of(session, schema.isPresent() ? schema : lostSchema(session));
             T result = start.run(session, tables);
@@ -102,6 +105,20 @@ public final class SqlClient {
                 .flatMap(KnownPool::schema);
         // Drivers that ignore the setting report no schema.
         return ofPool.isPresent() && session.connection().getSchema() != null ? ofPool : Optional.empty();
+    }
+
+    /** The data source, by which a framework finds its transactions. Only lanes borrow its connections. */
+    public DataSource source() {
+        return connections.source();
+    }
+
+    /** Whether Coordkit has opened the data source from a URL. */
+    public boolean isByUrl() {
+        return connections.source() instanceof OwnSource;
+    }
+
+    public SameDatabase sameDatabase() {
+        return sameDatabase;
     }
 
     /** Returns a new lane. It has no spare connection until {@link Lane#reserve}. */

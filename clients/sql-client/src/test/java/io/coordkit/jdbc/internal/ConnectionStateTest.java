@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -147,15 +149,16 @@ class ConnectionStateTest {
         try (HikariDataSource pool = database.hikari(1)) {
             Lane lane = lane(pool);
             List<String> seen = new ArrayList<>();
-            Lane.Work<Integer> work = session -> {
-                session.afterCommit(() -> seen.add("committed " + lane.call(Repeats.NEVER, WRITE)));
-                session.afterRollback(() -> seen.add("rolled back"));
-                return WRITE.run(session);
+            UserCodeRunner runner = new UserCodeRunner(new SqlClient(pool, "The database"), Framework.onClassPath());
+            UserCodeRunner.Work<Integer> work = local -> {
+                local.afterCommit(() -> seen.add("committed " + lane.call(Repeats.NEVER, WRITE)));
+                local.afterRollback(() -> seen.add("rolled back"));
+                return WRITE.run((Session) local.sql());
             };
 
-            lane.once(session -> session.inTransaction(() -> work.run(session)));
-            assertThatThrownBy(() -> lane.once(
-                            session -> session.inTransaction(() -> work.run(session) + session.update("no statement"))))
+            runner.run("good", work);
+            assertThatThrownBy(() -> runner.run(
+                            "bad", local -> work.run(local) + local.sql().update("no statement")))
                     .isInstanceOf(SQLException.class);
 
             assertThat(seen).containsExactly("committed 1", "rolled back");

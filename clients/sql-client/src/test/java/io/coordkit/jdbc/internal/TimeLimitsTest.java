@@ -12,6 +12,7 @@ import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import io.coordkit.testkit.Patiently;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,22 @@ class TimeLimitsTest {
             operator.rollback();
             lane.call(Repeats.NEVER, sql -> sql.update(WRITE, 1));
             assertThat(database.number("SELECT n FROM t")).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void queryTimeoutOfTheApplication_replacesTheDefaultLimit_forItsStatement() throws SQLException {
+        try (HikariDataSource pool = TestDatabase.of(Kind.POSTGRESQL).hikari(1)) {
+            Lane lane = lane(pool, Lane.Use.USER_CODE, Limits.unlessSet(Duration.ofSeconds(2)));
+
+            int limitAfterwards = lane.once(session -> {
+                try (Statement slow = session.connection().createStatement()) {
+                    session.runForUser(slow, Duration.ofMinutes(1), () -> slow.execute("SELECT pg_sleep(3)"));
+                    return session.connection().getNetworkTimeout();
+                }
+            });
+
+            assertThat(limitAfterwards).isEqualTo(2_000);
         }
     }
 

@@ -1,105 +1,177 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Host;
-import io.coordkit.outbox.Inbox;
+import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.sql.Failure;
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.sql.SQLTransactionRollbackException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs local steps of sagas, and the work of an outbox, with the application's manager for their data source. Needs
- * {@code spring-jdbc}. Thread-safe.
+ * Runs Coordkit's transactions with one manager of the application. If possible, the manager finds Coordkit's connection
+ * bound to the thread, and begins on that. Needs {@code spring-jdbc}. Thread-safe.
  */
-public final class ManagedTransactions implements Host.Transactions {
-    private static final Logger log = LoggerFactory.getLogger(ManagedTransactions.class);
+public final class ManagedTransactions {
+    private static final String CONFLICT = "40001";
 
-    private final ConfigurableListableBeanFactory beans;
+    /** Spring does not translate this exception if a service uses the entity manager directly. */
+    private static final String OPTIMISTIC = "jakarta.persistence.OptimisticLockException";
+
+    private final PlatformTransactionManager manager;
     private final DataSource source;
-    private final String user;
-    private volatile @Nullable PlatformTransactionManager manager;
+    private final Optional<HibernateSessions> sessions;
+    private final boolean hasOtherManagers;
+
+    /** @param source the one under which the manager binds its connection */
+    ManagedTransactions(PlatformTransactionManager manager, DataSource source, ListableBeanFactory beans) {
+        this.manager = manager;
+        this.source = source;
+        boolean hasHibernate = Stream.of("org.hibernate.Session", "org.springframework.orm.jpa.JpaTransactionManager")
+                .allMatch(type -> ClassUtils.isPresent(type, ManagedTransactions.class.getClassLoader()));
+        this.sessions = hasHibernate ? HibernateSessions.of(DataSourceKeys.target(manager), beans) : Optional.empty();
+        this.hasOtherManagers = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                                beans, PlatformTransactionManager.class, true, false)
+                        .length
+                > 1;
+    }
 
     /**
-     * Creates no bean, because a manager may need beans that need the outbox, such as the listeners of entities.
+     * Begins a transaction, to see whose connection the manager shares.
      *
-     * @param user the name of the bean that Spring must close before the manager
+     * @param chosen null for the data source of the manager
+     * @throws ConfigurationException if the guard could not write in the manager's transactions
      */
-    public ManagedTransactions(ConfigurableListableBeanFactory beans, DataSource source, String user) {
-        this.beans = beans;
-        this.source = source;
-        this.user = user;
-    }
-
-    /** Returns the manager. The first call chooses it. */
-    public PlatformTransactionManager manager() {
-        PlatformTransactionManager chosen = manager;
-        if (chosen == null) {
-            chosen = choose();
-            manager = chosen;
+    public static ManagedTransactions checked(
+            String participant,
+            PlatformTransactionManager manager,
+            @Nullable DataSource chosen,
+            ListableBeanFactory beans) {
+        List<DataSource> shared = Objects.requireNonNull(template(manager).execute(status -> {
+            Stream<?> candidates = chosen == null
+                    ? TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                    : Stream.of(DataSourceKeys.of(chosen));
+            return candidates
+                    .filter(DataSource.class::isInstance)
+                    .map(DataSource.class::cast)
+                    .filter(each -> holder(each).isPresent())
+                    .toList();
+        }));
+        if (shared.size() != 1) {
+            throw new ConfigurationException("Participant '" + participant + "' cannot start. " + notShared(manager)
+                    + ", and name it by transactionManager and dataSource of @Participant");
         }
-        return chosen;
+        return new ManagedTransactions(manager, shared.get(0), beans);
     }
 
-    /** Prefers a manager of JPA, because JDBC can join its transactions too. Then it prefers the primary one. */
-    private PlatformTransactionManager choose() {
-        PlatformTransactionManager primary =
-                beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
-        return beans.getBeansOfType(PlatformTransactionManager.class).entrySet().stream()
-                .filter(bean -> source.equals(sourceOf(bean.getValue())))
-                .min(Map.Entry.comparingByValue(Comparator.<PlatformTransactionManager, Boolean>comparing(
-                                DataSourceTransactionManager.class::isInstance)
-                        .thenComparing(each -> !each.equals(primary))))
-                .map(bean -> {
-                    beans.registerDependentBean(bean.getKey(), user);
-                    return bean.getValue();
-                })
-                .orElseGet(() -> ManagerListeners.watched(new DataSourceTransactionManager(source)));
+    /** {@code DataSourceUtils} would silently open a second connection if the manager shares none. */
+    private static Optional<ConnectionHolder> holder(DataSource source) {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                        && TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder
+                ? Optional.of(holder)
+                : Optional.empty();
     }
 
-    private @Nullable DataSource sourceOf(PlatformTransactionManager candidate) {
-        if (candidate instanceof DataSourceTransactionManager jdbc) {
-            return jdbc.getDataSource();
-        }
-        ClassLoader loader = beans.getBeanClassLoader();
-        return ClassUtils.isPresent("jakarta.persistence.EntityManager", loader)
-                        && ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager", loader)
-                ? Jpa.sourceOf(candidate)
-                : null;
+    private static String notShared(PlatformTransactionManager manager) {
+        return "Its " + manager.getClass().getSimpleName() + " does not share a connection of the data"
+                + " source, so Coordkit's row and your writes would not commit together. Use a JdbcTransactionManager, or a"
+                + " JpaTransactionManager with Hibernate's dialect, for that data source";
     }
 
-    @Override
-    public void run(Inbox.Action work, Inbox.Action lastCheck) throws SQLException {
-        AtomicBoolean isCommitted = new AtomicBoolean();
-        try {
-            new StepTransactions(manager(), source)
-                    .run(
-                            connection -> {
-                                OpenTransaction.afterCommit(() -> isCommitted.set(true));
-                                work.run(connection);
-                            },
-                            lastCheck::run);
-        } catch (SQLException | RuntimeException e) {
-            if (!isCommitted.get()) {
-                throw e;
+    private static TransactionTemplate template(PlatformTransactionManager manager) {
+        TransactionTemplate template = new TransactionTemplate(manager);
+        template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        return template;
+    }
+
+    public DataSource source() {
+        return source;
+    }
+
+    boolean isOnlyJdbc() {
+        return DataSourceKeys.target(manager) instanceof DataSourceTransactionManager;
+    }
+
+    /** The keys under which the manager binds its resources. */
+    Stream<Object> keys() {
+        return manager instanceof ResourceTransactionManager known
+                ? Stream.of(source, known.getResourceFactory()).distinct()
+                : Stream.of(source);
+    }
+
+    /** @param ofPart differs from the manager's data source by proxies at most */
+    void run(DataSource ofPart, Framework.Transaction transaction, OuterTransactions outer) throws SQLException {
+        try (BoundResources bound = new BoundResources()) {
+            bound.replace(source, null);
+            if (isOnlyJdbc()) {
+                transaction.onLentConnection(lent -> {
+                    bound.replace(source, new ConnectionHolder(lent));
+                    execute(ofPart, transaction, outer, true);
+                });
+            } else if (sessions.isPresent() && !sessions.get().isOpenInView()) {
+                transaction.onLentConnection(
+                        lent -> sessions.get().run(lent, () -> execute(ofPart, transaction, outer, true)));
+            } else if (!SpareAttempt.commits(this, ofPart, transaction)) {
+                transaction.onFrameworkConnection(() -> execute(ofPart, transaction, outer, false));
             }
-            // The caller would take the exception for a rollback, and might repeat the work.
-            log.warn("A callback has failed after the commit of its transaction. The commit stays", e);
         }
     }
 
-    /** Is only loaded if JPA and {@code spring-orm} are on the class path. */
-    private static final class Jpa {
-        static @Nullable DataSource sourceOf(Object manager) {
-            return manager instanceof JpaTransactionManager jpa ? jpa.getDataSource() : null;
+    private boolean execute(
+            DataSource ofPart, Framework.Transaction transaction, OuterTransactions outer, boolean isLent)
+            throws SQLException {
+        StepSynchronization step = new StepSynchronization(transaction);
+        try (BoundResources duringWork = new BoundResources()) {
+            template(manager)
+                    .executeWithoutResult(status -> step.run(status, () -> {
+                        Connection ofManager = holder(source)
+                                .orElseThrow(() ->
+                                        new ConfigurationException("The transaction cannot run. " + notShared(manager)))
+                                .getConnection();
+                        TransactionSynchronizationManager.registerSynchronization(
+                                new TransactionBoundary(transaction, ofManager, duringWork, hasOtherManagers));
+                        Connection lent = isLent ? ofManager : transaction.adopt(ofManager);
+                        // A manager of an unknown kind may keep the state of its transaction in its holder.
+                        if (!isLent && DataSourceKeys.ofManager(manager).isPresent()) {
+                            duringWork.replace(source, new SharedConnection(lent));
+                        }
+                        if (!source.equals(DataSourceKeys.of(ofPart))) {
+                            duringWork.replace(DataSourceKeys.of(ofPart), new SharedConnection(lent));
+                        }
+                        outer.refuseUse(duringWork);
+                    }));
+            return true;
+        } catch (RuntimeException reported) {
+            RuntimeException failure = step.firstFailure(reported);
+            if (isConflictWithoutSql(failure)) {
+                throw new SQLTransactionRollbackException(
+                        "Another transaction was in the way: " + failure, CONFLICT, failure);
+            }
+            throw failure;
         }
+    }
+
+    /** An {@link SQLException} speaks for itself. Spring would also take a commit in the middle for a conflict. */
+    private static boolean isConflictWithoutSql(Throwable failure) {
+        return Failure.cause(failure).isEmpty()
+                && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(cause -> cause instanceof ConcurrencyFailureException
+                                || cause.getClass().getName().equals(OPTIMISTIC));
     }
 }

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -16,10 +17,15 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.util.ClassUtils;
 
 /**
- * Notices if a transaction manager is about to begin on a {@link SharedConnection}. If the application has messages or
- * sagas, it also marks each {@link OpenTransaction}. Thread-safe.
+ * Tells the {@link TransactionBoundary} if a manager is about to begin. If the application has messages or sagas, it also
+ * marks each {@link OpenTransaction}. Thread-safe.
  */
-public final class ManagerListeners implements BeanPostProcessor {
+public final class ManagerListeners implements BeanPostProcessor, PriorityOrdered {
+    /** Comes early, because an advisor can make Spring create a manager together with the other post-processors. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -32,7 +38,7 @@ public final class ManagerListeners implements BeanPostProcessor {
     static PlatformTransactionManager watched(AbstractPlatformTransactionManager manager) {
         // The application's own collection may be immutable.
         List<TransactionExecutionListener> all = new ArrayList<>(manager.getTransactionExecutionListeners());
-        all.add(0, new Listener(manager));
+        all.add(0, new Announcer());
         if (Stream.of("io.coordkit.txn.outbox.SqlOutbox", "io.coordkit.txn.saga.SqlSagas")
                 .anyMatch(type -> ClassUtils.isPresent(type, ManagerListeners.class.getClassLoader()))) {
             all.add(1, new Marker());
@@ -69,16 +75,10 @@ public final class ManagerListeners implements BeanPostProcessor {
         }
     }
 
-    private record Listener(PlatformTransactionManager manager) implements TransactionExecutionListener {
+    private static final class Announcer implements TransactionExecutionListener {
         @Override
         public void beforeBegin(TransactionExecution execution) {
-            if (execution instanceof DefaultTransactionStatus status
-                    && status.hasTransaction()
-                    && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
-                    && jdbc.hasConnectionHolder()
-                    && jdbc.getConnectionHolder() instanceof SharedConnection shared) {
-                shared.changeTo(manager);
-            }
+            TransactionBoundary.beforeBegin(execution);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.internal.Framework;
 import java.sql.Connection;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -28,7 +29,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
 
     /** Returns the connection of this thread's open transaction on the data source. */
     static Optional<Connection> connection(DataSource source) {
-        if (!(TransactionSynchronizationManager.getResource(StepTransactions.key(source))
+        if (!(TransactionSynchronizationManager.getResource(DataSourceKeys.of(source))
                 instanceof ConnectionHolder holder)) {
             return Optional.empty();
         }
@@ -45,8 +46,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
 
     /** Prevents the commit of this thread's open transaction on the data source, if the connection belongs to it. */
     static void markRollbackOnly(DataSource source, Connection connection) {
-        if (TransactionSynchronizationManager.getResource(StepTransactions.key(source))
-                        instanceof ConnectionHolder holder
+        if (TransactionSynchronizationManager.getResource(DataSourceKeys.of(source)) instanceof ConnectionHolder holder
                 && TransactionSynchronizationManager.hasResource(new OpenTransaction(holder))
                 && holds(holder, connection)) {
             holder.setRollbackOnly();
@@ -63,13 +63,10 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
     private record Ended(ConnectionHolder holder) {}
 
     static void requireNotEnded(DataSource source, Connection connection) {
-        if (TransactionSynchronizationManager.getResource(StepTransactions.key(source))
-                        instanceof ConnectionHolder holder
+        if (TransactionSynchronizationManager.getResource(DataSourceKeys.of(source)) instanceof ConnectionHolder holder
                 && TransactionSynchronizationManager.hasResource(new Ended(holder))
                 && holds(holder, connection)) {
-            throw new IllegalStateException(
-                    "A message, a saga or the id of an inbox cannot be stored, because the"
-                            + " connection's transaction has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW");
+            throw new IllegalStateException(Framework.ENDED);
         }
     }
 

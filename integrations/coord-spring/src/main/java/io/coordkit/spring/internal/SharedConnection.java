@@ -1,51 +1,59 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.txn.tcc.internal.StepFramework.OwnerNeeded;
-import io.coordkit.txn.tcc.internal.TransactionOwner;
+import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.sql.Failure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The connection of a step whose transaction Coordkit owns, as Spring sees it. {@code JdbcTemplate}, MyBatis and jOOQ
- * simply use it. A transaction of Spring cannot join it, so {@link ManagerListeners} lets the participant change to
- * that manager. A manager that is no bean fails: JPA refuses to begin, and this connection refuses to commit.
+ * The connection of a transaction that Coordkit runs, where no manager has bound it. {@code JdbcTemplate}, MyBatis and
+ * jOOQ simply use it. A manager that is no bean fails: JPA refuses to begin, and this connection refuses to commit.
  * Not thread-safe.
  */
 final class SharedConnection extends ConnectionHolder {
-    private final DataSource source;
-    private @Nullable OwnerNeeded needed;
-
-    private SharedConnection(DataSource source, Connection lent) {
+    SharedConnection(Connection lent) {
         super(lent);
-        this.source = source;
     }
 
-    static void run(DataSource given, Connection lent, TransactionOwner.Work step) throws SQLException {
-        SharedConnection shared = new SharedConnection(StepTransactions.key(given), lent);
-        TransactionSynchronizationManager.bindResource(shared.source, shared);
-        try {
-            step.run(lent);
-        } catch (SQLException | RuntimeException e) {
-            if (shared.needed == null) {
-                throw e;
+    /** Runs a transaction on a data source that has no manager. */
+    static void run(DataSource source, Framework.Transaction transaction, OuterTransactions outer) throws SQLException {
+        transaction.onLentConnection(lent -> {
+            try (BoundResources bound = new BoundResources()) {
+                bound.replace(DataSourceKeys.of(source), new SharedConnection(lent));
+                outer.refuseUse(bound);
+                if (transaction.isByUrl()) {
+                    ApplicationManagers.ofAllApplications()
+                            .forEach(manager -> refuseSecondPool(manager, transaction, bound));
+                }
+                transaction.runAndCommit();
             }
-        } finally {
-            TransactionSynchronizationManager.unbindResourceIfPossible(shared.source);
-        }
-        if (shared.needed != null) { // also if the step has caught or wrapped it
-            throw shared.needed;
-        }
+        });
     }
 
-    /** Ends the step, because it wants to begin a transaction of this manager. */
-    void changeTo(PlatformTransactionManager manager) {
-        OwnerNeeded change = new OwnerNeeded(new StepTransactions(manager, source));
-        needed = change;
-        throw change;
+    /** With one database behind two pools, the application's writes only seem to be a part of the transaction. */
+    private static void refuseSecondPool(
+            ManagedTransactions manager, Framework.Transaction transaction, BoundResources bound) {
+        manager.keys()
+                .filter(key ->
+                        !TransactionSynchronizationManager.getResourceMap().containsKey(key))
+                .forEach(key -> bound.beforeUse(key, () -> {
+                    if (isSameDatabase(transaction, manager.source())) {
+                        throw TransactionBoundary.forbidden(
+                                "This code uses the application's DataSource, but Coordkit has opened that database by its JDBC URL. So the two would not commit together. In the coordkit properties, write app:database in place of that URL");
+                    }
+                }));
+    }
+
+    private static boolean isSameDatabase(Framework.Transaction transaction, DataSource other) {
+        try {
+            return transaction.sharesDatabaseWith(other);
+        } catch (SQLException e) {
+            throw new BackendUnreachableException(
+                    "The application's database does not answer: " + Failure.reason(e), e);
+        }
     }
 }

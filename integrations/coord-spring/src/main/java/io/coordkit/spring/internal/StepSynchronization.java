@@ -1,121 +1,91 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.internal.Framework;
+import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.tcc.internal.TransactionOwner.Work;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.core.Ordered;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Watches one transaction of Spring, so that it commits all writes of a step together with the guard's row, or nothing.
- * Its callbacks throw no {@code TransactionException}, because Spring does not roll back after those. Not thread-safe.
+ * Runs the work in one transaction of Spring, and Coordkit's last statements after all listeners and delayed writes. Its
+ * callbacks throw no {@code TransactionException}, because Spring does not roll back after those. Not thread-safe.
  */
 final class StepSynchronization {
-    private static final Logger log = LoggerFactory.getLogger(StepSynchronization.class);
-
+    private final Framework.Transaction transaction;
     private boolean hasWorked;
+    private @Nullable Exception failure;
 
-    /** Runs the work in the open transaction, and registers the check for its commit. */
-    void run(TransactionStatus status, Connection connection, Work work, Work lastCheck) {
-        TransactionSynchronizationManager.registerSynchronization(new First(connection));
-        unchecked(work, connection);
-        hasWorked = true;
-        requireUnmarked(status);
+    StepSynchronization(Framework.Transaction transaction) {
+        this.transaction = transaction;
+    }
+
+    /** A part of the transaction. */
+    @FunctionalInterface
+    interface Part {
+        void run() throws SQLException;
+    }
+
+    /** Runs the preparation and the work in the open transaction, and registers the check for its commit. */
+    void run(TransactionStatus status, Part preparation) {
+        remembering(() -> {
+            preparation.run();
+            transaction.work();
+            hasWorked = true;
+            requireUnmarked(status);
+        });
         // Among equal orders, the callback that is registered last runs last: after listeners and MyBatis's batches.
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void beforeCommit(boolean readOnly) {
-                requireUnmarked(status);
-                status.flush();
-                unchecked(lastCheck, connection);
+                remembering(() -> {
+                    requireUnmarked(status);
+                    status.flush();
+                    transaction.beforeCommit();
+                });
             }
         });
     }
 
-    /** Whether the work has returned, so that a later exception comes from the commit or its callbacks. */
-    boolean hasWorked() {
-        return hasWorked;
-    }
-
     private static void requireUnmarked(TransactionStatus status) {
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof RollbackDemand demand && demand.isPending()) {
+                throw new TxnException(
+                        demand.reason()
+                                + ". It ran inside a step, once or inTransaction, so that code is rolled back too. Run the TCC transaction before that code, and pass it the outcome",
+                        null);
+            }
+        }
         if (status.isRollbackOnly()) {
             throw new TxnException(
-                    "The step has returned, but its transaction is marked as rollback-only. Probably the step has caught"
+                    "The code has returned, but its transaction is marked as rollback-only. Probably it has caught"
                             + " an exception of JPA or of a @Transactional method. Let that exception pass",
                     null);
         }
     }
 
-    private static void unchecked(Work work, Connection connection) {
+    private void remembering(Part part) {
         try {
-            work.run(connection);
-        } catch (SQLException e) {
-            throw new Unchecked(e);
+            part.run();
+        } catch (SQLException | RuntimeException e) {
+            failure = e;
+            throw new IllegalStateException("The transaction is rolled back", e);
         }
     }
 
-    /** Carries a failure of the database through Spring's callbacks. */
-    static final class Unchecked extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final SQLException failure;
-
-        Unchecked(SQLException failure) {
-            super(failure);
-            this.failure = failure;
+    /**
+     * Returns why the transaction has failed, or throws that if it is checked. If the rollback fails too, Spring reports
+     * only that.
+     */
+    RuntimeException firstFailure(RuntimeException reported) throws SQLException {
+        if (failure instanceof SQLException checked) {
+            throw checked;
         }
-
-        SQLException failure() {
-            return failure;
-        }
-    }
-
-    /** Runs before all other callbacks, so that its refusal leaves none of them suspended. */
-    private static final class First implements TransactionSynchronization {
-        private final Connection connection;
-        private boolean isEnding;
-
-        First(Connection connection) {
-            this.connection = connection;
-        }
-
-        @Override
-        public int getOrder() {
-            return Ordered.HIGHEST_PRECEDENCE;
-        }
-
-        @Override
-        public void suspend() {
-            if (!isEnding) {
-                String reason = "A step, or the work of an outbox or inbox, must not leave its transaction, by"
-                        + " REQUIRES_NEW, NOT_SUPPORTED or another transaction manager. Such writes would be repeated"
-                        + " with that code";
-                // With this cause, the guard refuses a try, and the coordinator does not repeat it.
-                throw new IllegalStateException(reason, new SQLFeatureNotSupportedException(reason));
-            }
-        }
-
-        @Override
-        public void beforeCompletion() {
-            isEnding = true;
-        }
-
-        /** If the transaction is still open, Spring would commit it when it switches auto-commit on again. */
-        @Override
-        public void afterCompletion(int status) {
-            if (status == STATUS_UNKNOWN) {
-                try {
-                    connection.rollback();
-                } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
-                    log.debug("The transaction of a step could not be rolled back", e);
-                }
-            }
-        }
+        RuntimeException first = failure instanceof RuntimeException own ? own : reported;
+        return hasWorked && first instanceof RefusedException // a callback can also throw this in a confirm
+                ? new TxnException("A callback of the transaction has refused. Only the step itself may refuse", first)
+                : first;
     }
 }

@@ -9,7 +9,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.internal.sql.Tables;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.txn.tcc.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.GuardedCalls;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;

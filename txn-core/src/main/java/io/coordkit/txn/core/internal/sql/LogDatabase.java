@@ -1,17 +1,21 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.Framework;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.TxnException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Runs the calls of the transaction log, each on a connection of its own. A call is repeated if the database has rolled
@@ -22,7 +26,7 @@ public final class LogDatabase {
     private static final Repeats UNLESS_LOCKED = after(Failure.DUPLICATE_KEY::equals);
 
     private final Lane statements;
-    private final Lane work;
+    private final UserCodeRunner work;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The coordinators that have joined through this object and have not left; guarded by the lock. */
@@ -30,7 +34,7 @@ public final class LogDatabase {
 
     public LogDatabase(SqlClient client) {
         this.statements = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
-        this.work = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
+        this.work = new UserCodeRunner(client, Framework.onClassPath());
     }
 
     private static Repeats after(Predicate<Failure> failures) {
@@ -44,17 +48,23 @@ public final class LogDatabase {
      * @throws TxnException if the result is unknown
      */
     public <T> T ask(String what, Lane.Work<T> call) {
-        return ask(statements, AFTER_CONFLICT, what, call);
+        return answer(what, () -> statements.call(AFTER_CONFLICT, call));
     }
 
     /** As {@link #ask}, but a conflict with another transaction ends the call. */
     public <T> T askUnlessLocked(String what, Lane.Work<T> call) {
-        return ask(statements, UNLESS_LOCKED, what, call);
+        return answer(what, () -> statements.call(UNLESS_LOCKED, call));
     }
 
     /** As {@link #ask}, for a call that runs an application's local work. */
-    public <T> T askWithWork(String what, Lane.Work<T> call) {
-        return ask(work, AFTER_CONFLICT, what, call);
+    public <T> T askWithWork(String what, WithWork<T> call) {
+        return answer(what, () -> work.lane().repeat(AFTER_CONFLICT, attempt -> call.run(work)));
+    }
+
+    /** A call that runs local work. */
+    @FunctionalInterface
+    public interface WithWork<T> {
+        T run(UserCodeRunner runner) throws SQLException;
     }
 
     /** As {@link #ask}, but runs the statements in one transaction. */
@@ -62,9 +72,9 @@ public final class LogDatabase {
         return ask(what, session -> session.inTransaction(() -> call.run(session)));
     }
 
-    private static <T> T ask(Lane lane, Repeats repeats, String what, Lane.Work<T> call) {
+    private static <T> T answer(String what, Supplier<T> call) {
         try {
-            return lane.call(repeats, call);
+            return call.get();
         } catch (BackendUnreachableException e) {
             throw new TxnException(
                     "The transaction log did not answer the request: " + what + ". Cause: " + Failure.reason(e),

@@ -10,17 +10,13 @@ import io.coordkit.jdbc.internal.Session;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.core.BorrowedConnection;
 import io.coordkit.txn.core.internal.BranchCodec;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
-import io.coordkit.txn.spi.TransactionalLog.Work;
-import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +33,6 @@ public final class LogTable {
     public static final String NAME = "coordkit_txn_log";
 
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
-
-    /** The server rolls local work back after this time without a statement, in case this machine has died. */
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
     private final Dialect dialect;
     private final Table table;
@@ -125,59 +118,17 @@ public final class LogTable {
         return Optional.of(session.waitingAtMost(SHORT_WAIT, () -> decide(session, abort, facts)));
     }
 
-    private TxnRecord decideTooLate(Session session, TxnProposal commit, TxnFacts facts) throws SQLException {
+    TxnRecord decideTooLate(Session session, TxnProposal commit, TxnFacts facts) throws SQLException {
         return write(session, commit.aborting(LogRules.TOO_LATE), facts.abortedBy(AbortCode.TIMED_OUT, ""));
     }
 
-    /**
-     * Does the work and inserts the decision in one database transaction.
-     *
-     * @throws WorkFailedException if the work failed and was rolled back, and the cause was not a conflict with another
-     *     transaction
-     */
-    public TxnRecord decide(Session session, TxnProposal commit, TxnFacts facts, Work work) throws SQLException {
-        Optional<TxnRecord> existing = find(session, commit.gid());
-        if (existing.isPresent()) {
-            return existing.get();
-        }
-        TxnRecord mine = LogRules.newRecord(commit);
-        try {
-            boolean isInTime = session.inTransaction(dialect.limitSilence(LONGEST_SILENCE), () -> {
-                carryOut(work, session, commit.gid());
-                boolean isInserted = session.sendingFirst(role, () -> insert(session, mine, facts, insertAfterWork));
-                if (!isInserted) {
-                    session.rollback();
-                }
-                return isInserted;
-            });
-            if (isInTime) {
-                return mine;
-            }
-        } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
-                throw e;
-            }
-        }
-        return decideTooLate(session, commit, facts);
+    Dialect dialect() {
+        return dialect;
     }
 
-    private static void carryOut(Work work, Session session, String gid) throws SQLException {
-        BorrowedConnection lent = BorrowedConnection.of(session.connection(), gid);
-        try {
-            work.run(lent.connection());
-            lent.takeBack(); // comes first, because running statements may still roll back the transaction
-            lent.requireWhole();
-        } catch (RuntimeException | SQLException e) {
-            if (Failure.of(e).isContention()) {
-                throw new SQLTransactionRollbackException(e.getMessage(), "40001", e);
-            }
-            if (Failure.of(e) == Failure.READ_ONLY) {
-                throw Failure.cause(e).orElseThrow(); // the work can run again on another connection
-            }
-            throw new WorkFailedException(gid, e);
-        } finally {
-            lent.takeBack();
-        }
+    /** Inserts a commit as the last statement of {@link OwnWrites}. Returns false after its deadline. */
+    boolean insertAfterWork(Statements sql, TxnRecord commit, TxnFacts facts) throws SQLException {
+        return sql.sendingFirst(role, () -> insert(sql, commit, facts, insertAfterWork));
     }
 
     /** Returns false if the decision is a commit after its deadline; nothing is then written. */

@@ -1,30 +1,31 @@
-package io.coordkit.txn.tcc.internal;
+package io.coordkit.txn.core.internal;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.NoConnectionException;
 import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the calls of one guarded participant, and repeats a call after a deadlock or a lock timeout. Thread-safe. */
 @SuppressWarnings("deprecation")
 public final class GuardedCalls {
-    private static final Logger logger = LoggerFactory.getLogger(GuardedParticipant.class);
+    /** The beginning of the reason of {@link #refusingForbidden}. The rest names the cause and the remedy. */
+    public static final String FORBIDDEN = "its code did something forbidden: ";
+
+    private static final Logger logger = LoggerFactory.getLogger(GuardedCalls.class);
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_TURN_WAIT = Duration.ofSeconds(1);
 
@@ -69,15 +70,20 @@ public final class GuardedCalls {
                         + " to the URL of the pool, or set that limit for the account");
     }
 
-    /** Runs the work for a call on one of the threads, unless the returned future is cancelled before. */
-    public static <T> CompletableFuture<T> submit(ThreadPoolExecutor threads, Object call, Supplier<T> work) {
+    /**
+     * Runs business logic that may refuse. If it does something forbidden, such as a commit, the call is refused too. The
+     * caller would repeat a failed call, and every repetition would fail again.
+     */
+    public static <T> T refusingForbidden(Object call, Statements.Call<T> logic) throws SQLException {
         try {
-            return CompletableFuture.supplyAsync(work, threads);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    threads.isShutdown()
-                            ? new TxnException(call + ": the participant is closed", e)
-                            : new ParticipantBusyException(call + ": too many calls are waiting", e));
+            return logic.run();
+        } catch (RuntimeException | SQLException e) {
+            Optional<String> forbidden = LentConnection.forbidden(e);
+            if (e instanceof RefusedException || forbidden.isEmpty()) {
+                throw e;
+            }
+            logger.error("{} failed, because {}{}", call, FORBIDDEN, forbidden.get(), e);
+            throw new RefusedException(BranchReply.Code.UNSUPPORTED, FORBIDDEN + forbidden.get());
         }
     }
 

@@ -1,10 +1,9 @@
-package io.coordkit.txn.core.internal.sql;
+package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.runner.TransactionRules.Effect;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.txn.core.BorrowedConnection;
-import io.coordkit.txn.core.internal.sql.TransactionRules.Effect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * the transaction. After statements that may end it, checks whether the transaction is still open. As thread-safe as
  * the connection.
  */
-@SuppressWarnings("deprecation")
 public final class CommitBlocker {
     /** The SQL state of an attempt to end a transaction where that is not allowed. */
     public static final String INVALID_END = "2D000";
@@ -29,16 +27,55 @@ public final class CommitBlocker {
 
     private final Connection session;
     private final String gid;
-    private final BorrowedConnection.Doubt doubt;
+    private final Doubt doubt;
     private volatile @Nullable Statements statements;
     private volatile @Nullable SQLTransactionRollbackException end;
     /** The last failure of a statement that the database has tried to run. */
     private volatile @Nullable SQLException failure;
 
-    public CommitBlocker(Connection session, String gid, BorrowedConnection.Doubt doubt) {
+    /** Why the transaction must not commit, unless it returns to a savepoint. */
+    private volatile @Nullable SQLTransactionRollbackException veto;
+
+    private volatile boolean allowsImplicitCommits;
+
+    /** Records that the next statement may commit the transaction. */
+    @FunctionalInterface
+    public interface Doubt {
+        /** Is called with true before a statement such as {@code CALL}, and with false if the transaction survives it. */
+        void set(boolean inDoubt) throws SQLException;
+    }
+
+    public CommitBlocker(Connection session, String gid, Doubt doubt) {
         this.session = session;
         this.gid = gid;
         this.doubt = doubt;
+    }
+
+    String name() {
+        return gid;
+    }
+
+    /** Statements such as DDL do no harm while the transaction has no row of Coordkit. */
+    void allowImplicitCommits(boolean allows) {
+        allowsImplicitCommits = allows;
+    }
+
+    /** Prevents the commit, because a call has failed whose writes may be done in part. */
+    void veto(Throwable cause) {
+        veto = new SQLTransactionRollbackException(
+                "Transaction '" + gid
+                        + "' is rollback-only, because a call of Coordkit has failed in it. Let that exception pass",
+                SqlErrors.isContention(cause) ? ROLLED_BACK : "40000",
+                cause);
+    }
+
+    void returnedToSavepoint() {
+        veto = null;
+    }
+
+    /** Whether a statement has failed, although the code may have caught that. */
+    boolean hasSeenFailure() {
+        return failure != null;
     }
 
     /** Runs this class's own statements. */
@@ -56,7 +93,7 @@ public final class CommitBlocker {
      *
      * @throws SQLFeatureNotSupportedException if the statement would certainly end the transaction
      */
-    public boolean mustWatch(String sql) throws SQLException {
+    boolean mustWatch(String sql) throws SQLException {
         if (TransactionRules.isPlain(sql)) {
             return false;
         }
@@ -65,14 +102,14 @@ public final class CommitBlocker {
         boolean isUnknown = text.hasCodeComment();
         for (String statement : text.statements()) {
             Effect effect = TransactionRules.effect(statement, dialect);
-            if (effect == Effect.ENDS) {
+            if (effect == Effect.ENDS && (!allowsImplicitCommits || TransactionRules.isExplicitEnd(statement))) {
                 throw new SQLFeatureNotSupportedException(
                         "Transaction '" + gid + "' refuses the statement '" + kind(statement)
                                 + "', because the database would end the transaction in the middle of its work. Run"
                                 + " that statement outside of the transaction, on a connection of your own",
                         INVALID_END);
             }
-            isUnknown |= effect == Effect.UNKNOWN;
+            isUnknown |= effect != Effect.NONE;
         }
         return isUnknown;
     }
@@ -84,7 +121,7 @@ public final class CommitBlocker {
 
     /** A call of the driver. */
     @FunctionalInterface
-    public interface Call {
+    interface Call {
         @Nullable
         Object run() throws Throwable;
     }
@@ -95,8 +132,11 @@ public final class CommitBlocker {
      * @throws SQLException if the statement has ended the transaction
      */
     @Nullable
-    public Object watched(Call statement) throws Throwable {
+    Object watched(Call statement) throws Throwable {
         requireOpen();
+        if (allowsImplicitCommits) {
+            return statement.run();
+        }
         doubt.set(true);
         Statements.Call<Boolean> isSame = own().dialect().watchTransaction(own());
         Object answer;
@@ -133,7 +173,7 @@ public final class CommitBlocker {
      *
      * @return the exception for the caller of the statement, which names the first failure if this is a consequence
      */
-    public SQLException failed(SQLException e) {
+    SQLException failed(SQLException e) {
         if (ABORTED.equals(e.getSQLState())) {
             return aborted(e);
         }
@@ -195,9 +235,9 @@ public final class CommitBlocker {
                 refusal);
     }
 
-    /** Checks that no statement has ended the transaction. */
+    /** Checks that no statement has ended the transaction, and that it is not rollback-only. */
     public void requireOpen() throws SQLTransactionRollbackException {
-        SQLTransactionRollbackException ended = end;
+        SQLTransactionRollbackException ended = end == null ? veto : end;
         if (ended != null) {
             throw ended;
         }

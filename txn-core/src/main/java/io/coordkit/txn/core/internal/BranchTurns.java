@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc.internal;
+package io.coordkit.txn.core.internal;
 
 import io.coordkit.internal.sql.Dialect;
 import java.time.Duration;

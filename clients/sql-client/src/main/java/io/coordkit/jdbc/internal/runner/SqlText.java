@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal.sql;
+package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.SqlSyntax;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal.sql;
+package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
 import java.util.regex.Pattern;
@@ -16,6 +16,9 @@ final class TransactionRules {
             "\\s*+(SELECT|INSERT|UPDATE|DELETE|MERGE|REPLACE|WITH|VALUES|TABLE|SHOW|EXPLAIN|SAVEPOINT|RELEASE)\\b",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern EXPLICIT_END =
+            Pattern.compile("(ABORT|COMMIT|END|PREPARE|ROLLBACK|SET\\b.*\\bAUTOCOMMIT|XA)\\b");
+
     /** What a statement does to its transaction. */
     enum Effect {
         NONE,
@@ -28,6 +31,11 @@ final class TransactionRules {
     /** Whether the text is a single statement that never ends its transaction, on any database. This check is fast. */
     static boolean isPlain(String sql) {
         return HARMLESS.matcher(sql).lookingAt() && sql.indexOf(';') < 0;
+    }
+
+    /** Whether a statement that ends its transaction has no other purpose. */
+    static boolean isExplicitEnd(String statement) {
+        return EXPLICIT_END.matcher(statement).lookingAt();
     }
 
     /** @param statement a statement in the form that {@link SqlText} returns */

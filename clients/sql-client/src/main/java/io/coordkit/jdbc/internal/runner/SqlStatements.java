@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal.sql;
+package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.sql.DatabaseKind;

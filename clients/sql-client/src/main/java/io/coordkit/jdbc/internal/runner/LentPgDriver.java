@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal.sql;
+package io.coordkit.jdbc.internal.runner;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * allowed, because others run SQL or return objects that could not be taken back. The driver's types are found by
  * their names, because Coordkit is not compiled against the driver. As thread-safe as the connection.
  */
-public final class LentPgDriver {
+final class LentPgDriver {
     private static final String BASE = "org.postgresql.core.BaseConnection";
     private static final Set<String> TYPES = Set.of("org.postgresql.PGConnection", BASE);
     private static final Set<String> HARMLESS = Set.of(
@@ -39,7 +39,7 @@ public final class LentPgDriver {
 
     /** The time during which the connection is lent. */
     @FunctionalInterface
-    public interface Loan {
+    interface Loan {
         /** Runs a call of the given method, unless the connection has been taken back. */
         @Nullable
         Object during(Method method, CommitBlocker.Call call) throws Throwable;
@@ -48,7 +48,7 @@ public final class LentPgDriver {
     private record Copy(Class<?> type, Object operation) {}
 
     /** @param lent the wrapper of the session, which handles the methods of JDBC */
-    public LentPgDriver(Connection session, Connection lent, CommitBlocker guard, Loan loan) {
+    LentPgDriver(Connection session, Connection lent, CommitBlocker guard, Loan loan) {
         this.session = session;
         this.lent = lent;
         this.guard = guard;
@@ -56,12 +56,12 @@ public final class LentPgDriver {
     }
 
     /** Whether {@link #as} can return an object of this type. */
-    public boolean offers(Class<?> type) throws SQLException {
+    boolean offers(Class<?> type) throws SQLException {
         return TYPES.contains(type.getName()) && session.isWrapperFor(type);
     }
 
     /** Returns the borrowed connection as one of the driver's interfaces. */
-    public Object as(Class<?> type) throws SQLException, ClassNotFoundException {
+    Object as(Class<?> type) throws SQLException, ClassNotFoundException {
         Class<?> base = driverType(type, BASE);
         Object driver = session.unwrap(base);
         return proxy(base, (proxy, method, arguments) -> {
@@ -104,7 +104,7 @@ public final class LentPgDriver {
      * input is cancelled, which fails the transaction. Output is read to its end, because the driver's cancel would
      * leave the rest of it in the connection.
      */
-    public void endCopy() throws ReflectiveOperationException {
+    void endCopy() throws ReflectiveOperationException {
         Copy copy = latest;
         if (copy == null) {
             return;

@@ -1,0 +1,90 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
+import java.net.SocketTimeoutException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time limit on a connection that a framework has borrowed. Some statements bypass Coordkit there. The driver stops
+ * waiting for those at the limit, and closes the connection. Not thread-safe.
+ */
+public final class AdoptedConnection extends LimitedStatements {
+    private static final Logger log = LoggerFactory.getLogger(AdoptedConnection.class);
+
+    private final Duration limitBefore;
+    private final Overruns overruns;
+    private Optional<Dialect.LateCancel> cancel = Optional.empty();
+
+    /** A cancel must not reach a connection that is back in its pool. The code may have lost another one. */
+    private boolean isLost;
+
+    private AdoptedConnection(
+            Connection connection, Dialect dialect, Limits limits, int millisBefore, Overruns overruns) {
+        super(connection, dialect, Duration.ofMillis(limits.millis(millisBefore)));
+        this.limitBefore = Duration.ofMillis(millisBefore);
+        this.overruns = overruns;
+    }
+
+    static AdoptedConnection of(Connection connection, Dialect dialect, Limits limits, Overruns overruns)
+            throws SQLException {
+        AdoptedConnection adopted =
+                new AdoptedConnection(connection, dialect, limits, connection.getNetworkTimeout(), overruns);
+        adopted.cancel = dialect.cancelAfterLoss(connection);
+        adopted.waitForAnswers(adopted.answerLimit());
+        overruns.watch(adopted);
+        return adopted;
+    }
+
+    @Override
+    boolean isSetBySource() {
+        return !limitBefore.isZero();
+    }
+
+    /**
+     * If the driver has stopped waiting for a statement, ends that statement on the server where possible.
+     *
+     * @throws SQLTimeoutException in that case. It names the limit
+     */
+    public void explainTimeout(Exception failure, Lane lane) throws SQLTimeoutException {
+        boolean isTimeout = Failure.of(failure) == Failure.LOST_CONNECTION
+                && Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(SocketTimeoutException.class::isInstance);
+        if (isTimeout && isLost) {
+            try {
+                if (cancel.isPresent()) {
+                    lane.once(other -> {
+                        cancel.get().run(other, answerLimit());
+                        return true;
+                    });
+                }
+            } catch (SQLException e) {
+                failure.addSuppressed(e);
+            }
+            throw new SQLTimeoutException(
+                    "no answer within " + answerLimit().toMillis()
+                            + " ms, so the connection was closed. Look for locked rows. For more time, raise the socketTimeout of the pool",
+                    "08006",
+                    failure);
+        }
+    }
+
+    /** Restores the connection's own limit. */
+    public void restore() {
+        overruns.forget(this);
+        try {
+            waitForAnswers(limitBefore);
+        } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
+            isLost = true;
+            log.debug("The time limit of a connection could not be restored", e);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.coordkit.jdbc.internal.runner;
+
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.sql.JdbcUrl;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/**
+ * Adds a message, a saga or the id of an inbox to a transaction that is already open. After a failure, that transaction
+ * is rollback-only, if Coordkit or the framework has begun it. Otherwise half of the work would commit after a checked
+ * exception, or after one that the caller catches. Thread-safe.
+ */
+public final class CallerTransactions {
+    private final UserCodeRunner runner;
+    private final Framework framework;
+    private final DataSource source;
+    private final Dialect dialect;
+
+    public CallerTransactions(UserCodeRunner runner, Dialect dialect) {
+        this.runner = runner;
+        this.framework = runner.framework;
+        this.source = runner.client.source();
+        this.dialect = dialect;
+    }
+
+    /** Statements of Coordkit. */
+    @FunctionalInterface
+    public interface Write<T> {
+        T run(Statements sql) throws SQLException;
+    }
+
+    /** Returns the connection of this thread's transaction: one of the runner, or one of the framework. */
+    public Optional<Connection> current() {
+        return Optional.ofNullable(runner.unmanaged.get())
+                .map(LocalTransaction::connection)
+                .or(() -> framework.connection(source));
+    }
+
+    /**
+     * Stores work that Coordkit does after the commit.
+     *
+     * @param call names the call at the beginning of messages
+     * @throws IllegalStateException if the connection has no open transaction, or leads to another database
+     */
+    public <T> T store(Connection connection, String call, Write<T> write) throws SQLException {
+        Optional<LocalTransaction> owner = requireOpen(connection, call);
+        return orRollbackOnly(connection, owner, () -> {
+            if (!runner.client.sameDatabase().isReachedBy(connection)) {
+                throw new IllegalStateException(
+                        call + " is refused, because this transaction is in "
+                                + JdbcUrl.place(
+                                        String.valueOf(connection.getMetaData().getURL()))
+                                + ". Coordkit reads another database, and would never find the row. If the data source routes by tenant, open an outbox or sagas for each tenant's database, and pass them the connection");
+            }
+            return write.run(new Statements(connection, dialect));
+        });
+    }
+
+    /**
+     * Runs work with the application's code, and checks that the transaction has survived it.
+     *
+     * @throws IllegalStateException if the connection has no open transaction
+     */
+    public <T> T join(Connection connection, String call, UserCodeRunner.Work<T> work) throws SQLException {
+        Optional<LocalTransaction> owner = requireOpen(connection, call);
+        return orRollbackOnly(connection, owner, () -> {
+            if (owner.isPresent()) {
+                return work.run(owner.get());
+            }
+            LocalTransaction local = new LocalTransaction(new Statements(connection, dialect), call);
+            T result = work.run(local);
+            local.beforeCommit();
+            return result;
+        });
+    }
+
+    private Optional<LocalTransaction> requireOpen(Connection connection, String call) throws SQLException {
+        Optional<LocalTransaction> owner = LocalTransaction.of(connection);
+        framework.requireNotEnded(
+                source, owner.map(local -> local.sql().connection()).orElse(connection));
+        if (owner.filter(local -> local.end().isOver()).isPresent()) {
+            throw new IllegalStateException(Framework.ENDED);
+        }
+        if (connection.getAutoCommit()) {
+            throw new IllegalStateException(
+                    call
+                            + " needs a transaction, but the connection is in auto-commit mode. Call setAutoCommit(false) first");
+        }
+        return owner;
+    }
+
+    private <T> T orRollbackOnly(Connection connection, Optional<LocalTransaction> owner, Statements.Call<T> work)
+            throws SQLException {
+        try {
+            WorkGate.requireNotExpired();
+            if (owner.isPresent()) {
+                owner.get().blocker().allowImplicitCommits(false);
+            }
+            return work.run();
+        } catch (Exception | Error e) { // Kotlin and Lombok also throw undeclared exceptions
+            if (owner.isPresent()) {
+                owner.get().blocker().veto(e);
+            } else {
+                markRollbackOnly(connection, e);
+            }
+            throw e;
+        }
+    }
+
+    private void markRollbackOnly(Connection connection, Throwable failure) {
+        try {
+            framework.markRollbackOnly(source, connection);
+        } catch (RuntimeException alsoFailed) {
+            failure.addSuppressed(alsoFailed);
+        }
+    }
+
+    /** Runs the action after the commit of the connection's transaction, if Coordkit can see that commit. */
+    public void afterCommit(Connection connection, Runnable action) {
+        LocalTransaction.of(connection)
+                .filter(LocalTransaction::seesAllStatements)
+                .ifPresentOrElse(local -> local.end().atCommit.add(action), () -> framework.afterCommit(action));
+    }
+}

@@ -1,0 +1,376 @@
+package io.coordkit.jdbc.internal.runner;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.CallableStatement;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.sql.Wrapper;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection with an open transaction, for code that must not end the transaction. The connection refuses
+ * {@code commit} and {@code rollback}. It also refuses statements that make the database commit the transaction first,
+ * such as {@code TRUNCATE}. Refused statements never run. Calls that change nothing, such as
+ * {@code setAutoCommit(false)}, are allowed. {@code unwrap} returns only wrappers: of JDBC's interfaces, and of
+ * PostgreSQL's {@code PGConnection} for {@code COPY}.
+ *
+ * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they refuse all calls, also
+ * on other threads. So code that is still running cannot write into the next transaction on the connection. As
+ * thread-safe as the original connection.
+ */
+public final class LentConnection {
+    private static final Set<String> FORBIDDEN = Set.of("commit", "rollback", "setAutoCommit", "abort");
+    /** The types of objects that use a connection. Subtypes come before their supertypes. */
+    private static final List<Class<?>> WRAPPED = List.of(
+            CallableStatement.class, PreparedStatement.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
+
+    private static final String NO_CONNECTION = "08003";
+
+    private static final Logger log = LoggerFactory.getLogger(LentConnection.class);
+
+    /** Null for a connection that belongs to no runner. */
+    private final @Nullable LocalTransaction owner;
+
+    /** Whether {@code unwrap} returns the driver's own objects. Libraries for data access need them. */
+    private final boolean showsDriver;
+
+    private final CommitBlocker keeper;
+    private final Connection connection;
+    private final LentPgDriver driver;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition answered = lock.newCondition();
+    /** Calls that the original connection has not answered; guarded by the lock. */
+    private int underWay;
+    /** Whether all calls are refused; guarded by the lock. */
+    private boolean ended;
+    /** Statements that {@link #takeBack} closes. The connection returns to a pool, so nothing else would close them. */
+    private final Set<Statement> open = ConcurrentHashMap.newKeySet();
+
+    /** Lends a connection with an open transaction to code. */
+    public LentConnection(Connection session, CommitBlocker keeper) {
+        this(session, keeper, null, false);
+    }
+
+    LentConnection(Connection session, CommitBlocker keeper, @Nullable LocalTransaction owner, boolean showsDriver) {
+        this.keeper = keeper;
+        this.owner = owner;
+        this.showsDriver = showsDriver;
+        this.connection = (Connection) proxy(Connection.class, new Lent(session, null, false));
+        this.driver = new LentPgDriver(session, connection, keeper, this::whileLent);
+    }
+
+    /** The connection for the code that must not end the transaction. */
+    public Connection connection() {
+        return connection;
+    }
+
+    /**
+     * Returns why the work failed, if it tried something that a borrowed connection never allows, such as
+     * {@code commit} or {@code TRUNCATE}. It is useless to repeat such work. Returns empty for any other failure.
+     */
+    public static Optional<String> forbidden(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(SQLFeatureNotSupportedException.class::isInstance)
+                .map(Throwable::getMessage)
+                .findFirst();
+    }
+
+    /** Refuses all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */
+    public void revoke() {
+        lock.lock();
+        try {
+            ended = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Refuses all further calls, waits until the database has answered the running ones, and closes open statements. An
+     * interrupt does not end the wait.
+     */
+    public void takeBack() {
+        lock.lock();
+        try {
+            ended = true;
+            while (underWay > 0) {
+                answered.awaitUninterruptibly();
+            }
+        } finally {
+            lock.unlock();
+        }
+        try {
+            driver.endCopy();
+        } catch (ReflectiveOperationException e) {
+            log.debug("A COPY of transaction '{}' could not be ended", keeper.name(), e);
+        }
+        open.forEach(statement -> {
+            try {
+                statement.close();
+            } catch (SQLException | RuntimeException e) { // drivers throw both
+                log.debug("A statement of transaction '{}' could not be closed", keeper.name(), e);
+            }
+        });
+        open.clear();
+    }
+
+    /** Runs a call, unless the connection has been taken back. */
+    private @Nullable Object whileLent(Method method, CommitBlocker.Call call) throws Throwable {
+        if (!enter()) {
+            return switch (method.getName()) {
+                case "isClosed" -> true;
+                case "isActive" -> false; // of a COPY
+                default ->
+                    throw refusal(
+                            method,
+                            "The connection of transaction '" + keeper.name()
+                                    + "' is unavailable: the transaction's body has returned");
+            };
+        }
+        try {
+            return call.run();
+        } finally {
+            leave();
+        }
+    }
+
+    /**
+     * Begins a call.
+     *
+     * @return false if calls are refused
+     */
+    private boolean enter() {
+        lock.lock();
+        try {
+            underWay += ended ? 0 : 1;
+            return !ended;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void leave() {
+        lock.lock();
+        try {
+            underWay--;
+            answered.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static Object proxy(Class<?> type, Lent lent) {
+        return Proxy.newProxyInstance(LentConnection.class.getClassLoader(), new Class<?>[] {type}, lent);
+    }
+
+    /** Wraps the connection, or an object that the connection has created. */
+    private final class Lent implements InvocationHandler {
+        private final Object target;
+        /** The wrapper of the object that has created the target; null for the connection. */
+        private final @Nullable Object maker;
+        /** Whether this is a statement whose SQL may end the transaction. */
+        private volatile boolean watched;
+
+        private volatile Duration queryTimeout = Duration.ZERO;
+
+        Lent(Object target, @Nullable Object maker, boolean watched) {
+            this.target = target;
+            this.maker = maker;
+            this.watched = watched;
+        }
+
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+            return switch (method.getName()) {
+                case "equals" -> arguments != null && proxy == arguments[0];
+                case "hashCode" -> System.identityHashCode(proxy);
+                case "toString" -> target + ", lent to transaction '" + keeper.name() + "'";
+                case "close" ->
+                    target instanceof Connection ? null : close(method, arguments); // allowed after takeBack, too
+                default -> whileLent(method, () -> inTime(proxy, method, arguments));
+            };
+        }
+
+        private @Nullable Object inTime(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+            if (target instanceof Connection session
+                    && arguments != null
+                    && changesNothing(session, method, arguments[0])) {
+                return null;
+            }
+            if (target instanceof Connection && arguments == null && owner != null && owner.endsBy(method.getName())) {
+                return null;
+            }
+            requireAllowed(method, arguments);
+            return switch (method.getName()) {
+                case "isWrapperFor" -> offers(proxy, type(arguments));
+                case "unwrap" -> unwrap(proxy, type(arguments));
+                // Drivers do not know of transactions that were begun by a statement.
+                case "getAutoCommit" -> false;
+                default -> kept(proxy, method, arguments);
+            };
+        }
+
+        private boolean offers(Object proxy, Class<?> type) throws SQLException {
+            return type.isInstance(proxy)
+                    || type.isInstance(owner)
+                    || (showsDriver
+                            ? ((Wrapper) target).isWrapperFor(type)
+                            : target instanceof Connection && driver.offers(type));
+        }
+
+        private Object unwrap(Object proxy, Class<?> type) throws SQLException, ClassNotFoundException {
+            if (type.isInstance(proxy)) {
+                return proxy;
+            }
+            if (owner != null && type.isInstance(owner)) {
+                return owner;
+            }
+            if (showsDriver) {
+                return ((Wrapper) target).unwrap(type);
+            }
+            if (!offers(proxy, type)) {
+                throw new SQLFeatureNotSupportedException(
+                        "unwrap to " + type.getName() + " is not allowed here, because the result could end the"
+                                + " transaction or outlast it. Use the interfaces of JDBC, or PGConnection on PostgreSQL",
+                        CommitBlocker.NOT_SUPPORTED);
+            }
+            return driver.as(type);
+        }
+
+        /** Calls the driver, unless the call would end the transaction. */
+        private @Nullable Object kept(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+            String sql = sql(method, arguments);
+            boolean watch = sql != null && keeper.mustWatch(sql);
+            if (target instanceof Connection) {
+                Object answer = call(method, arguments);
+                if (method.getName().equals("rollback")) {
+                    keeper.returnedToSavepoint();
+                }
+                return lent(proxy, answer, watch);
+            }
+            if (watch) {
+                watched = true;
+            }
+            if (method.getName().equals("setQueryTimeout")) {
+                queryTimeout = Duration.ofSeconds((Integer) Objects.requireNonNull(arguments)[0]);
+            }
+            boolean runs = watched && method.getName().startsWith("execute");
+            return lent(proxy, runs ? keeper.watched(() -> call(method, arguments)) : call(method, arguments), false);
+        }
+
+        private @Nullable Object close(Method method, Object @Nullable [] arguments) throws Throwable {
+            if (target instanceof Statement) {
+                open.remove(target);
+            }
+            return call(method, arguments);
+        }
+
+        private void requireAllowed(Method method, Object @Nullable [] arguments) throws SQLException {
+            String name = method.getName();
+            boolean toSavepoint = name.equals("rollback") && arguments != null;
+            if (target instanceof Connection && FORBIDDEN.contains(name) && !toSavepoint) {
+                throw new SQLFeatureNotSupportedException(
+                        name
+                                + " is not allowed here: this transaction must commit together with a row of Coordkit. Return to commit it, or throw an exception to roll it back",
+                        CommitBlocker.INVALID_END);
+            }
+        }
+
+        private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {
+            try {
+                return owner != null
+                                && target instanceof Statement statement
+                                && method.getName().startsWith("execute")
+                        ? owner.limited(statement, queryTimeout, () -> Optional.ofNullable(ofDriver(method, arguments)))
+                                .orElse(null)
+                        : ofDriver(method, arguments);
+            } catch (SQLException failure) {
+                throw keeper.failed(failure);
+            }
+        }
+
+        private @Nullable Object ofDriver(Method method, Object @Nullable [] arguments) throws SQLException {
+            try {
+                return method.invoke(target, arguments);
+            } catch (ReflectiveOperationException e) {
+                if (e.getCause() instanceof SQLException failure) {
+                    throw failure;
+                }
+                if (e.getCause() instanceof Error error) {
+                    throw error;
+                }
+                throw e.getCause() instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
+            }
+        }
+
+        private @Nullable Object lent(Object proxy, @Nullable Object answer, boolean watch) {
+            if (answer instanceof Connection) {
+                return connection;
+            }
+            if (answer instanceof Statement && target instanceof ResultSet && maker instanceof Statement) {
+                return maker;
+            }
+            if (answer instanceof Statement made) {
+                open.add(made);
+            }
+            for (Class<?> type : WRAPPED) {
+                if (answer != null && type.isInstance(answer)) {
+                    return proxy(type, new Lent(answer, proxy, watch));
+                }
+            }
+            return answer;
+        }
+    }
+
+    /** Whether a call sets what is set already. Some drivers would refuse the call, or commit the transaction. */
+    private static boolean changesNothing(Connection session, Method method, @Nullable Object value)
+            throws SQLException {
+        return switch (method.getName()) {
+            case "setAutoCommit" -> Objects.equals(value, false);
+            case "setReadOnly" -> Objects.equals(value, session.isReadOnly());
+            case "setTransactionIsolation" -> Objects.equals(value, session.getTransactionIsolation());
+            default -> false;
+        };
+    }
+
+    private static Class<?> type(Object @Nullable [] arguments) {
+        return (Class<?>) Objects.requireNonNull(arguments)[0];
+    }
+
+    /** Returns the SQL text that a call gives to the database; null if it gives none. */
+    private static @Nullable String sql(Method method, Object @Nullable [] arguments) {
+        String name = method.getName();
+        if (name.equals("setTransactionIsolation")) {
+            return "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL"; // the statement that H2 runs for it
+        }
+        boolean takesSql = name.startsWith("execute") || name.startsWith("prepare") || name.equals("addBatch");
+        return takesSql && arguments != null && arguments[0] instanceof String sql ? sql : null;
+    }
+
+    private static SQLException refusal(Method method, String reason) {
+        return Arrays.asList(method.getExceptionTypes()).contains(SQLClientInfoException.class)
+                ? new SQLClientInfoException(reason, NO_CONNECTION, Map.of())
+                : new SQLException(reason, NO_CONNECTION);
+    }
+}

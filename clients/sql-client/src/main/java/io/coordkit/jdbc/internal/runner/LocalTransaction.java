@@ -1,0 +1,234 @@
+package io.coordkit.jdbc.internal.runner;
+
+import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.AdoptedConnection;
+import io.coordkit.jdbc.internal.LimitedStatements;
+import io.coordkit.jdbc.internal.Session;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** An open transaction in which both Coordkit and the application's code write. Not thread-safe. */
+public final class LocalTransaction {
+    /** An insert that takes longer has probably waited for another transaction. */
+    private static final Duration SIGN_OF_WAIT = Duration.ofMillis(250);
+
+    private final Statements sql;
+    private final CommitBlocker blocker;
+    private final LentConnection shared;
+    private final TransactionEnd end = new TransactionEnd();
+    private final List<Mark> marks = new ArrayList<>(1);
+    private final List<CommitBlocker.Check> last = new ArrayList<>(1);
+    private boolean isChecked;
+
+    /**
+     * Marks a row of Coordkit as in doubt while statements run that may commit, such as a stored procedure. If one does,
+     * the mark is committed too, and an operator must check the data. If the transaction is rolled back unseen, there is
+     * no mark to remove. The row alone would prove nothing, because a repeated call may have written it meanwhile.
+     */
+    @FunctionalInterface
+    public interface Mark {
+        /** Sets or removes the mark, and returns whether that has changed the row. */
+        boolean set(Statements sql, boolean inDoubt) throws SQLException;
+    }
+
+    /** The application's code. */
+    @FunctionalInterface
+    public interface Code<T> {
+        T run(Connection lent) throws SQLException;
+    }
+
+    /** @param sql a {@link Session}, an {@link AdoptedConnection}, or plain statements in the caller's own transaction */
+    LocalTransaction(Statements sql, String name) {
+        this.sql = sql;
+        this.blocker = new CommitBlocker(sql.connection(), name, inDoubt -> {
+            for (Mark mark : marks) {
+                mark.set(sql, inDoubt);
+            }
+        });
+        this.shared = new LentConnection(sql.connection(), blocker, this, true);
+    }
+
+    /** Returns the transaction that has lent this connection, also through further wrappers. */
+    static Optional<LocalTransaction> of(Connection connection) {
+        try {
+            return connection.isWrapperFor(LocalTransaction.class)
+                    ? Optional.of(connection.unwrap(LocalTransaction.class))
+                    : Optional.empty();
+        } catch (SQLException | RuntimeException e) { // wrappers throw anything. A closed one fails its next call too
+            return Optional.empty();
+        }
+    }
+
+    /** Runs Coordkit's own statements. */
+    public Statements sql() {
+        return sql;
+    }
+
+    /** The connection for the framework. It works until all listeners have run, and can be unwrapped to the driver's. */
+    public Connection connection() {
+        return shared.connection();
+    }
+
+    /** Whether all statements of this transaction pass Coordkit. */
+    public boolean seesAllStatements() {
+        return sql instanceof Session;
+    }
+
+    /** Allows statements such as DDL on MySQL, until Coordkit writes its first row through {@link CallerTransactions}. */
+    public void allowImplicitCommits() {
+        blocker.allowImplicitCommits(true);
+    }
+
+    /**
+     * Runs the first statement of a new transaction, which inserts Coordkit's row. If the insert may have locked a gap, the
+     * transaction begins again. Otherwise unrelated calls would wait for the whole of the application's code.
+     *
+     * @param insert returns whether the row is new
+     */
+    public boolean insertFirst(Statements.Call<Boolean> insert) throws SQLException {
+        long began = System.nanoTime();
+        boolean isNew = insert.run();
+        if (isNew && sql.dialect().locksGapAfterWait() && System.nanoTime() - began > SIGN_OF_WAIT.toNanos()) {
+            sql.connection().rollback();
+            return insert.run();
+        }
+        return isNew;
+    }
+
+    /** Protects a row until the commit. If some statements are unseen, the row is marked and locked for all that time. */
+    public void protect(Mark mark) throws SQLException {
+        if (seesAllStatements()) {
+            marks.add(mark);
+        } else {
+            mark.set(sql, true);
+            last(() -> {
+                remove(mark);
+                isChecked = true;
+            });
+        }
+    }
+
+    /** Runs code, and sets the mark around each statement of which Coordkit sees that it may commit. */
+    public <T> T marking(Mark mark, Code<T> code) throws SQLException {
+        marks.add(mark);
+        try {
+            return code.run(connection());
+        } finally {
+            marks.remove(mark);
+        }
+    }
+
+    /** Removes a mark, and fails if the transaction that has set it was rolled back. */
+    public void remove(Mark mark) throws SQLException {
+        if (!mark.set(sql, false)) {
+            throw new SQLTransactionRollbackException(
+                    "Transaction '" + blocker.name()
+                            + "' was rolled back in the middle of its work, probably after a deadlock that the code has caught",
+                    "40001");
+        }
+    }
+
+    /** Runs code on a connection of which nothing works after its return. Then checks as {@link #requireWhole}. */
+    public <T> T lend(Code<T> code) throws SQLException {
+        LentConnection lent = new LentConnection(sql.connection(), blocker, this, false);
+        T result;
+        try {
+            result = code.run(lent.connection());
+        } finally {
+            lent.takeBack();
+        }
+        requireWhole();
+        return result;
+    }
+
+    /** Fails if the code has caught a failure that has spoilt the transaction. Usually takes no round trip. */
+    public void requireWhole() throws SQLException {
+        blocker.requireOpen();
+        if (blocker.hasSeenFailure()) {
+            requireNotAborted();
+        }
+    }
+
+    /** An aborted transaction refuses every statement, while its commit would report success. */
+    private void requireNotAborted() throws SQLException {
+        if (sql.dialect().mayRollBackSilently(sql.connection())) {
+            blocker.requireWhole(() -> sql.execute("SELECT 1"));
+        }
+    }
+
+    /** Checks the deferred constraints now, so that their failure is not one of the commit. */
+    public void requireCommittable() throws SQLException {
+        blocker.requireWhole();
+        isChecked = true;
+    }
+
+    /** Runs a write or a check just before the commit, after the framework's listeners and delayed writes. */
+    public void last(CommitBlocker.Check step) {
+        last.add(step);
+    }
+
+    /** Runs the action if the transaction is committed, once its connection is given back. */
+    public void afterCommit(Runnable action) {
+        end.afterCommit.add(action);
+    }
+
+    /** Runs the action if the transaction is rolled back, once its connection is given back. */
+    public void afterRollback(Runnable action) {
+        end.afterRollback.add(action);
+    }
+
+    void beforeCommit() throws SQLException {
+        WorkGate.requireNotExpired();
+        requireWhole();
+        marks.clear();
+        for (CommitBlocker.Check step : last) {
+            step.run();
+        }
+        if (!isChecked) {
+            requireNotAborted();
+        }
+        if (!seesAllStatements()) {
+            end.mayCommitUnseen();
+        }
+    }
+
+    /** Commits or rolls back, if that is the name of the connection's method and the end is allowed. Returns whether. */
+    boolean endsBy(String method) throws SQLException {
+        if (!end.isAllowed() || !(sql instanceof Session session)) {
+            return false;
+        }
+        switch (method) {
+            case "commit" -> end.commit(session, this::requireWhole);
+            case "rollback" -> end.rollback(session);
+            default -> {
+                return false;
+            }
+        }
+        blocker.allowImplicitCommits(true);
+        return true;
+    }
+
+    /** Runs a statement of the application. The caller's own transaction keeps its own limits. */
+    <T> T limited(Statement statement, Duration queryTimeout, Statements.Call<T> call) throws SQLException {
+        return sql instanceof LimitedStatements limits ? limits.runForUser(statement, queryTimeout, call) : call.run();
+    }
+
+    CommitBlocker blocker() {
+        return blocker;
+    }
+
+    TransactionEnd end() {
+        return end;
+    }
+
+    void takeBack() {
+        shared.takeBack();
+    }
+}

@@ -1,0 +1,194 @@
+package io.coordkit.jdbc.internal.runner;
+
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.AdoptedConnection;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Session;
+import io.coordkit.txn.TxnException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One call of {@link UserCodeRunner#run}, which the framework drives. Not thread-safe. */
+final class NewTransaction<T extends @Nullable Object> implements Framework.Transaction {
+    private static final Logger log = LoggerFactory.getLogger(UserCodeRunner.class);
+
+    private final UserCodeRunner runner;
+    private final String name;
+    private final UserCodeRunner.Work<T> work;
+
+    /** The latest comes first. There is a second one if the first connection has refused to write. */
+    private final Deque<LocalTransaction> attempts = new ArrayDeque<>(2);
+
+    private @Nullable AdoptedConnection adopted;
+    private @Nullable T result;
+
+    NewTransaction(UserCodeRunner runner, String name, UserCodeRunner.Work<T> work) {
+        this.runner = runner;
+        this.name = name;
+        this.work = work;
+    }
+
+    @SuppressWarnings("NullAway") // The result is null only if the work has returned null.
+    T run() throws SQLException {
+        WorkGate.requireNotExpired();
+        try {
+            runner.framework.run(runner.client.source(), this);
+            return result;
+        } finally {
+            attempts.descendingIterator()
+                    .forEachRemaining(attempt -> attempt.end().runActions());
+        }
+    }
+
+    @Override
+    public void onLentConnection(Framework.Use use) throws SQLException {
+        Lane.Work<Boolean> transaction = session -> takesShortcut(session)
+                || session.inTransactionOfUser(
+                        work.setting(),
+                        () -> untilEnded(() -> {
+                            use.run(begin(session));
+                            return true;
+                        }));
+        if (runner.framework.borrowsAsCaller()) {
+            runner.lane.onceAsCaller(transaction);
+        } else {
+            runner.lane.once(transaction);
+        }
+    }
+
+    @Override
+    public void onFrameworkConnection(Statements.Call<?> transaction) throws SQLException {
+        if (work.shortcut().isEmpty() || !runner.lane.once(this::takesShortcut)) {
+            untilEnded(transaction);
+        }
+    }
+
+    private boolean takesShortcut(Session session) throws SQLException {
+        var shortcut = work.shortcut();
+        result = shortcut.isPresent() ? shortcut.get().run(session).orElse(null) : null;
+        return result != null;
+    }
+
+    private boolean untilEnded(Statements.Call<?> transaction) throws SQLException {
+        try {
+            transaction.run();
+        } catch (SQLException | RuntimeException e) {
+            if (attempts.isEmpty() || !local().end().isCommitted()) {
+                rethrowOwnFailure(e);
+                throw e;
+            }
+            // The caller would take the exception for a rollback, and might repeat the work.
+            log.warn("Transaction '{}': a callback has failed after the commit. The commit stays", name, e);
+        } finally {
+            attempts.forEach(LocalTransaction::takeBack);
+        }
+        if (!local().end().isCommitted()) {
+            throw new TxnException(
+                    "Transaction '" + name
+                            + "' was rolled back by its transaction manager. Look for a callback that marks it as rollback-only",
+                    null);
+        }
+        return true;
+    }
+
+    /** Frameworks wrap a failure of the commit, and drivers do not name the time limit. */
+    private void rethrowOwnFailure(Exception reported) throws SQLException {
+        if (!attempts.isEmpty()) {
+            local().end().rethrowFailure();
+        }
+        if (adopted != null) {
+            adopted.explainTimeout(reported, runner.lane);
+        }
+    }
+
+    @Override
+    public Connection adopt(Connection ofFramework) throws SQLException {
+        AdoptedConnection limited = runner.lane.adopt(ofFramework);
+        adopted = limited;
+        if (!work.setting().set().isEmpty()) {
+            limited.execute(work.setting().set());
+        }
+        return begin(limited);
+    }
+
+    private Connection begin(Statements sql) {
+        attempts.push(new LocalTransaction(sql, name));
+        return local().connection();
+    }
+
+    private LocalTransaction local() {
+        return attempts.getFirst();
+    }
+
+    @Override
+    public void work() throws SQLException {
+        result = work.run(local());
+        local().requireWhole();
+    }
+
+    @Override
+    public void beforeCommit() throws SQLException {
+        local().beforeCommit();
+    }
+
+    @Override
+    public void allowEnd() {
+        if (!attempts.isEmpty()) {
+            local().end().allow();
+        }
+    }
+
+    @Override
+    public void ended(boolean isCommitted) {
+        if (adopted != null && !attempts.isEmpty()) { // on a lent connection, Coordkit has seen the end itself
+            local().end().reported(isCommitted);
+        }
+    }
+
+    @Override
+    public void restore() {
+        if (adopted != null) {
+            attempts.forEach(LocalTransaction::takeBack);
+            adopted.reset(work.setting());
+            adopted.restore();
+        }
+    }
+
+    @Override
+    public void runAndCommit() throws SQLException {
+        LocalTransaction outer = runner.unmanaged.get();
+        runner.unmanaged.set(local());
+        try {
+            work();
+        } finally {
+            runner.unmanaged.set(outer);
+        }
+        local().takeBack(); // other threads of the code may still run statements
+        beforeCommit();
+        allowEnd();
+        local().endsBy("commit");
+    }
+
+    @Override
+    public boolean needsSpareConnection() {
+        return runner.lane.isPoolExhausted() && runner.lane.isIndependent();
+    }
+
+    @Override
+    public boolean isByUrl() {
+        return runner.client.isByUrl();
+    }
+
+    @Override
+    public boolean sharesDatabaseWith(DataSource other) throws SQLException {
+        return runner.client.sameDatabase().isDatabaseOf(other);
+    }
+}

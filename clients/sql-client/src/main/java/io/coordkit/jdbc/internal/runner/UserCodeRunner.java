@@ -1,0 +1,84 @@
+package io.coordkit.jdbc.internal.runner;
+
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.sql.Setting;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.SqlClient;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the application's code in a transaction with a row of Coordkit. Steps of TCC, own writes, local steps and
+ * participants of sagas, {@code once} and {@code inTransaction} all use this class.
+ *
+ * <p><b>Promised.</b> The framework's data access and listeners belong to the transaction. The code cannot commit it.
+ * Each statement has a time limit. Nothing commits if the transaction was lost in the middle, is marked as
+ * rollback-only, or has outlasted a close. A failure after the commit is only logged. The numbered rules are in
+ * {@code docs/contributors/user-code.md}.
+ *
+ * <p><b>How.</b> Coordkit borrows the connection, and the framework runs its transaction on a {@link LentConnection}. So
+ * every statement and every failure passes Coordkit, and the checks take no round trip and lock no row. Where the
+ * framework must use a connection of its own, a {@link LocalTransaction.Mark} shows what has happened unseen.
+ *
+ * <p>The caller repeats the work after a conflict. Thread-safe.
+ */
+public final class UserCodeRunner {
+    final SqlClient client;
+    final Framework framework;
+    final Lane lane;
+
+    /** The transaction of this thread, if no framework manages it. */
+    @SuppressWarnings("ThreadLocalUsage") // each runner has its own database, and so its own transactions
+    final ThreadLocal<@Nullable LocalTransaction> unmanaged = new ThreadLocal<>();
+
+    public UserCodeRunner(SqlClient client, Framework framework) {
+        this.client = client;
+        this.framework = framework;
+        this.lane = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
+    }
+
+    /** Coordkit's statements, and the application's code between them. */
+    @FunctionalInterface
+    public interface Work<T extends @Nullable Object> {
+        T run(LocalTransaction local) throws SQLException;
+
+        /** Returns a query that runs before the transaction. If it has a result, no transaction is needed. */
+        default Optional<Lane.Work<Optional<@NonNull T>>> shortcut() {
+            return Optional.empty();
+        }
+
+        /** Returns a setting that applies until the transaction has ended. */
+        default Setting setting() {
+            return Setting.NONE;
+        }
+    }
+
+    /**
+     * Runs the work in a new transaction, and returns only if that is committed.
+     *
+     * @param name names the transaction in messages
+     */
+    public <T extends @Nullable Object> T run(String name, Work<T> work) throws SQLException {
+        return new NewTransaction<>(this, name, work).run();
+    }
+
+    /** The lane of the transactions, for statements that may use the same spare connection. */
+    public Lane lane() {
+        return lane;
+    }
+
+    /** Starts to keep a spare connection; see {@link Lane#reserve}. */
+    public void reserve() {
+        if (!framework.borrowsAsCaller()) {
+            lane.reserve();
+        }
+    }
+
+    /** Returns the spare connection. */
+    public void release() {
+        lane.release();
+    }
+}

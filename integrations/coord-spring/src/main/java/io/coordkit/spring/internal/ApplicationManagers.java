@@ -1,0 +1,128 @@
+package io.coordkit.spring.internal;
+
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/** Finds the application's transaction manager for a data source. Needs {@code spring-jdbc}. Thread-safe. */
+public final class ApplicationManagers implements InitializingBean, DisposableBean {
+    /** The newest comes first. This is static, because a part that is built by hand knows only its data source. */
+    private static final Deque<ApplicationManagers> RUNNING = new ConcurrentLinkedDeque<>();
+
+    private final ConfigurableListableBeanFactory beans;
+    private final ApplicationWork work;
+    private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
+    private volatile @Nullable List<ManagedTransactions> found;
+
+    /** Creates no bean, because a manager may need beans that need Coordkit, such as the listeners of entities. */
+    public ApplicationManagers(ConfigurableListableBeanFactory beans, ApplicationWork work) {
+        this.beans = beans;
+        this.work = work;
+    }
+
+    @Override
+    public void afterPropertiesSet() {
+        RUNNING.addFirst(this);
+    }
+
+    @Override
+    public void destroy() {
+        RUNNING.remove(this);
+    }
+
+    /** Returns the manager of the application that has this data source, once this thread's work may use it. */
+    static Optional<ManagedTransactions> ofAnyApplication(DataSource source) {
+        for (ApplicationManagers application : RUNNING) {
+            if (application.has(source)) {
+                application.work.admitThisThread();
+                return application.of(source);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The managers of all applications that have started. */
+    static List<ManagedTransactions> ofAllApplications() {
+        return RUNNING.stream()
+                .filter(application -> application.work.hasAllBeans())
+                .flatMap(application -> application.all().stream())
+                .toList();
+    }
+
+    private boolean has(DataSource source) {
+        return work.hasAllBeans()
+                ? of(source).isPresent()
+                : work.singletons().stream()
+                        .anyMatch(
+                                bean -> bean instanceof DataSource other && DataSourceKeys.haveSamePool(source, other));
+    }
+
+    private Optional<ManagedTransactions> of(DataSource source) {
+        return all().stream()
+                .filter(each -> DataSourceKeys.haveSamePool(source, each.source()))
+                .findFirst();
+    }
+
+    /** Returns the manager for a data source, once this thread's work may use it. Creates one if no bean is its manager. */
+    public ManagedTransactions admitted(DataSource source) {
+        work.admitThisThread();
+        return of(source)
+                .orElseGet(() -> substitutes.computeIfAbsent(
+                        source,
+                        same -> new ManagedTransactions(
+                                ManagerListeners.watched(new DataSourceTransactionManager(source)), source, beans)));
+    }
+
+    /** Managers of JPA come first, because JDBC can join their transactions too. Then the primary one is preferred. */
+    private List<ManagedTransactions> all() {
+        List<ManagedTransactions> known = found;
+        if (known == null) {
+            boolean isComplete = work.hasAllBeans();
+            known = managers().entrySet().stream()
+                    .sorted(Comparator.comparing(bean -> !isPrimary(bean.getKey())))
+                    .map(Map.Entry::getValue)
+                    .flatMap(manager ->
+                            DataSourceKeys.ofManager(manager)
+                                    .map(source -> new ManagedTransactions(manager, source, beans))
+                                    .stream())
+                    .sorted(Comparator.comparing(ManagedTransactions::isOnlyJdbc))
+                    .toList();
+            if (isComplete) {
+                found = known;
+            }
+        }
+        return known;
+    }
+
+    /** A closing application creates no lazy beans any more. */
+    private Map<String, PlatformTransactionManager> managers() {
+        if (!work.isClosing()) {
+            return BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class);
+        }
+        Map<String, PlatformTransactionManager> existing = new LinkedHashMap<>();
+        for (String name : beans.getSingletonNames()) {
+            if (beans.getSingleton(name) instanceof PlatformTransactionManager manager) {
+                existing.put(name, manager);
+            }
+        }
+        return existing;
+    }
+
+    private boolean isPrimary(String name) {
+        return beans.containsBeanDefinition(name)
+                && beans.getBeanDefinition(name).isPrimary();
+    }
+}

@@ -1,0 +1,89 @@
+package io.coordkit.spring.internal;
+
+import io.coordkit.internal.Framework;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The transactions that a thread already has when Coordkit begins one. They pause meanwhile. Spring would let the work
+ * join one of another database, which can roll back after Coordkit's row has committed. Not thread-safe.
+ */
+final class OuterTransactions implements AutoCloseable {
+    private final boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();
+    private final List<TransactionSynchronization> callbacks =
+            isSynchronized ? TransactionSynchronizationManager.getSynchronizations() : List.of();
+    private final boolean isActive = TransactionSynchronizationManager.isActualTransactionActive();
+    private final boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    private final @Nullable String name = TransactionSynchronizationManager.getCurrentTransactionName();
+    private final @Nullable Integer isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
+    private final Map<Object, Object> resources = new HashMap<>();
+
+    private OuterTransactions() {}
+
+    /** Runs a new transaction, which has nothing in common with the outer ones. */
+    static void runApart(DataSource source, Optional<ManagedTransactions> manager, Framework.Transaction transaction)
+            throws SQLException {
+        try (OuterTransactions outer = new OuterTransactions()) {
+            outer.suspend();
+            if (manager.isPresent()) {
+                manager.get().run(source, transaction, outer);
+            } else {
+                SharedConnection.run(source, transaction, outer);
+            }
+        }
+    }
+
+    private void suspend() {
+        ofApplication().forEach(TransactionSynchronization::suspend);
+        TransactionSynchronizationManager.clear();
+        if (isActive) {
+            resources.putAll(TransactionSynchronizationManager.getResourceMap());
+            resources.values().removeIf(each -> !isInTransaction(each));
+        }
+    }
+
+    /** Coordkit's own callback would refuse to pause. But {@code inTransaction} is meant to commit on its own. */
+    private Stream<TransactionSynchronization> ofApplication() {
+        return callbacks.stream().filter(each -> !(each instanceof TransactionBoundary));
+    }
+
+    static boolean isInTransaction(@Nullable Object resource) {
+        return resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction();
+    }
+
+    /** Refuses each use of the outer resources that the new transaction has not replaced. */
+    void refuseUse(BoundResources duringWork) {
+        resources.forEach((key, resource) -> {
+            if (resource.equals(
+                    TransactionSynchronizationManager.getResourceMap().get(key))) {
+                duringWork.beforeUse(key, () -> {
+                    throw TransactionBoundary.forbidden(
+                            "This code would join the open transaction of another transaction manager, which does not commit together with Coordkit's row. Open the outbox on that manager's data source, or use that database outside of once and inTransaction");
+                });
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        TransactionSynchronizationManager.clear();
+        TransactionSynchronizationManager.setActualTransactionActive(isActive);
+        TransactionSynchronizationManager.setCurrentTransactionReadOnly(isReadOnly);
+        TransactionSynchronizationManager.setCurrentTransactionName(name);
+        TransactionSynchronizationManager.setCurrentTransactionIsolationLevel(isolation);
+        if (isSynchronized) {
+            TransactionSynchronizationManager.initSynchronization();
+            ofApplication().forEach(TransactionSynchronization::resume);
+            callbacks.forEach(TransactionSynchronizationManager::registerSynchronization);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.coordkit.spring.internal;
+
+import io.coordkit.internal.Framework;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.core.Ordered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+
+/**
+ * Runs a transaction on Coordkit's spare connection, if its manager could only wait for an exhausted pool. The callers
+ * that hold the pool may be waiting for this very transaction. Plain JDBC and {@code JdbcTemplate} need no manager. If
+ * the code turns out to need it, the attempt is rolled back. Not thread-safe.
+ */
+final class SpareAttempt {
+    private boolean needsManager;
+
+    private SpareAttempt() {}
+
+    /** Returns true if the transaction has committed, and false if the manager must run it. */
+    static boolean commits(ManagedTransactions manager, DataSource ofPart, Framework.Transaction transaction)
+            throws SQLException {
+        List<Object> sessionKeys =
+                manager.keys().filter(key -> !key.equals(manager.source())).toList();
+        if (!transaction.needsSpareConnection()
+                || sessionKeys.isEmpty()
+                || !TransactionSynchronizationManager.getResourceMap().isEmpty()) {
+            return false;
+        }
+        SpareAttempt attempt = new SpareAttempt();
+        try {
+            transaction.onLentConnection(lent -> {
+                try (BoundResources bound = new BoundResources()) {
+                    ConnectionHolder shared = new SharedConnection(lent);
+                    bound.replace(manager.source(), shared);
+                    bound.replace(DataSourceKeys.of(ofPart), shared);
+                    sessionKeys.forEach(key -> bound.beforeUse(key, attempt::giveUp));
+                    attempt.work(transaction);
+                }
+                transaction.beforeCommit();
+                transaction.allowEnd();
+                lent.commit();
+            });
+            return true;
+        } catch (SQLException | RuntimeException e) {
+            if (!attempt.needsManager) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void work(Framework.Transaction transaction) throws SQLException {
+        TransactionSynchronizationManager.initSynchronization();
+        TransactionSynchronizationManager.setActualTransactionActive(true);
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public int getOrder() {
+                return Ordered.HIGHEST_PRECEDENCE;
+            }
+
+            @Override
+            public void suspend() {
+                giveUp();
+            }
+        });
+        try {
+            transaction.work();
+            // The code may have caught the exception, or have published an event.
+            if (needsManager
+                    || TransactionSynchronizationManager.getSynchronizations().size() > 1) {
+                giveUp();
+            }
+        } finally {
+            TransactionSynchronizationUtils.triggerBeforeCompletion();
+            TransactionSynchronizationUtils.triggerAfterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);
+            TransactionSynchronizationManager.clear();
+        }
+    }
+
+    private void giveUp() {
+        needsManager = true;
+        throw new IllegalStateException(
+                "This code needs its transaction manager. It is rolled back, and runs again when the pool has a connection");
+    }
+}

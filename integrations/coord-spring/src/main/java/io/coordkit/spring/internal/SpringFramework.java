@@ -1,0 +1,80 @@
+package io.coordkit.spring.internal;
+
+import io.coordkit.internal.Framework;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import javax.sql.DataSource;
+
+/**
+ * Spring, as the runner of the application's code sees it. Every part loads this class, also if Spring or
+ * {@code spring-jdbc} is absent. So it leaves their types to other classes. Thread-safe.
+ */
+public class SpringFramework implements Framework {
+    private final boolean hasContext = isPresent("org.springframework.scheduling.annotation.Async");
+    private final boolean hasJdbc = hasContext && isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+
+    /** Called by {@link ServiceLoader}. */
+    public SpringFramework() {}
+
+    private static boolean isPresent(String type) {
+        try {
+            Class.forName(type, false, SpringFramework.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException | LinkageError absent) {
+            return false;
+        }
+    }
+
+    protected final boolean hasJdbc() {
+        return hasJdbc;
+    }
+
+    /** Returns the manager for a data source. By default, the running applications are asked. Needs {@link #hasJdbc}. */
+    protected Optional<ManagedTransactions> managerOf(DataSource source) {
+        return ApplicationManagers.ofAnyApplication(source);
+    }
+
+    @Override
+    public void run(DataSource source, Transaction transaction) throws SQLException {
+        if (hasJdbc) {
+            OuterTransactions.runApart(source, managerOf(source), transaction);
+        } else {
+            Framework.super.run(source, transaction);
+        }
+    }
+
+    @Override
+    public void requireSynchronous(String name, Object code, Class<?> type) {
+        if (hasContext) {
+            AsyncBeans.refuse(name, code, type);
+        }
+    }
+
+    @Override
+    public Optional<Connection> connection(DataSource source) {
+        return hasJdbc ? OpenTransaction.connection(source) : Optional.empty();
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+        if (hasJdbc) {
+            OpenTransaction.afterCommit(action);
+        }
+    }
+
+    @Override
+    public void requireNotEnded(DataSource source, Connection connection) {
+        if (hasJdbc) {
+            OpenTransaction.requireNotEnded(source, connection);
+        }
+    }
+
+    @Override
+    public void markRollbackOnly(DataSource source, Connection connection) {
+        if (hasJdbc) {
+            OpenTransaction.markRollbackOnly(source, connection);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.coordkit.txn.core.internal.sql;
+
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Setting;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.txn.core.internal.LogRules;
+import io.coordkit.txn.spi.TransactionalLog;
+import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
+import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** One attempt to commit the application's own writes together with the decision. Not thread-safe. */
+public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
+    /** The server rolls the writes back after this time without a statement, in case this machine has died. */
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+
+    private final LogTable table;
+    private final TxnProposal commit;
+    private final TxnFacts facts;
+    private final TransactionalLog.Work work;
+
+    /** True while the work or its listeners run. After a failure in that time, nothing is committed. */
+    private boolean isWorking;
+
+    private boolean isTooLate;
+
+    public OwnWrites(LogTable table, TxnProposal commit, TxnFacts facts, TransactionalLog.Work work) {
+        this.table = table;
+        this.commit = commit;
+        this.facts = facts;
+        this.work = work;
+    }
+
+    /**
+     * Returns the entry in the log, which may be that of another decision.
+     *
+     * @throws WorkFailedException if the work failed and was rolled back, and the cause was not a conflict with another
+     *     transaction
+     */
+    public TxnRecord decide(UserCodeRunner runner) throws SQLException {
+        try {
+            return runner.run(commit.gid(), this);
+        } catch (SQLException | RuntimeException e) {
+            Failure failure = Failure.of(e);
+            if (isWorking) {
+                if (failure.isContention()) {
+                    throw new SQLTransactionRollbackException(e.getMessage(), "40001", e);
+                }
+                if (failure == Failure.READ_ONLY) { // the database's fault, and not that of the work
+                    throw Failure.cause(e).orElseThrow();
+                }
+                throw new WorkFailedException(commit.gid(), e);
+            }
+            if (!isTooLate && failure != Failure.DUPLICATE_KEY) {
+                throw e;
+            }
+        }
+        return runner.lane().once(session -> table.decideTooLate(session, commit, facts));
+    }
+
+    @Override
+    public Optional<Lane.Work<Optional<TxnRecord>>> shortcut() {
+        return Optional.of(session -> table.find(session, commit.gid()));
+    }
+
+    @Override
+    public Setting setting() {
+        return table.dialect().limitSilence(LONGEST_SILENCE);
+    }
+
+    @Override
+    public TxnRecord run(LocalTransaction local) throws SQLException {
+        TxnRecord mine = LogRules.newRecord(commit);
+        local.last(() -> {
+            local.requireCommittable();
+            isWorking = false;
+            isTooLate = !table.insertAfterWork(local.sql(), mine, facts);
+            if (isTooLate) {
+                throw new SQLException("Transaction '" + commit.gid() + "' has passed its deadline");
+            }
+        });
+        isWorking = true;
+        return local.lend(connection -> {
+            work.run(connection);
+            return mine;
+        });
+    }
+}

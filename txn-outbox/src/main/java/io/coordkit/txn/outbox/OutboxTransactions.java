@@ -1,0 +1,34 @@
+package io.coordkit.txn.outbox;
+
+import io.coordkit.CoordException;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Failure;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.runner.CallerTransactions;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.outbox.Outbox;
+import io.coordkit.txn.TxnException;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the transactions of {@link Outbox#inTransaction} and of inboxes, and repeats them after a conflict. Thread-safe. */
+record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, WorkGate gate) {
+    private static final Repeats REPEATS = new Repeats(Duration.ofSeconds(2), 5, OutboxTransactions::isConflict);
+
+    OutboxTransactions(UserCodeRunner runner, Dialect dialect) {
+        this(runner, new CallerTransactions(runner, dialect), WorkGate.forCallers("The outbox"));
+    }
+
+    <T extends @Nullable Object> T run(String name, UserCodeRunner.Work<T> work) throws SQLException {
+        return gate.enter().run(() -> REPEATS.run(attempt -> runner.run(name, work)));
+    }
+
+    /** Without a connection as its argument, {@code send} wraps the conflict. Other exceptions of Coordkit are final. */
+    private static boolean isConflict(Exception failure) {
+        boolean isFinal = failure instanceof CoordException
+                && !(failure.getClass() == TxnException.class && failure.getCause() instanceof SQLException);
+        return !isFinal && Failure.of(failure) == Failure.CONFLICT;
+    }
+}

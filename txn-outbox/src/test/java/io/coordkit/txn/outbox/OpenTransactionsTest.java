@@ -1,0 +1,67 @@
+package io.coordkit.txn.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.outbox.Outbox;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.Codec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The outbox's background work neither waits for the application's open transactions, nor disturbs them. */
+class OpenTransactionsTest {
+    /** Shorter than MariaDB's wait for a locked row. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    Database database() {
+        return Database.MARIADB;
+    }
+
+    /** A purge that waited for one key would hold others meanwhile, and could deadlock with the transaction. */
+    @Test
+    void purge_skipsTheKeysThatAreInUse() throws SQLException {
+        try (HikariDataSource pool = Database.pool(database().create(), any -> {});
+                Connection open = pool.getConnection()) {
+            SqlOutbox.builder(pool).open().close();
+            Database.run(pool, "INSERT INTO coordkit_outbox_key VALUES (1, 0), (2, 0), (3, 0)");
+            open.setAutoCommit(false);
+            open.createStatement().execute("SELECT 1 FROM coordkit_outbox_key WHERE key_hash = 2 FOR UPDATE");
+
+            Outbox outbox = SqlOutbox.builder(pool)
+                    .inboxRetention(Duration.ofSeconds(1))
+                    .open();
+
+            try (outbox) {
+                Patiently.await(
+                        "the purge",
+                        PATIENCE,
+                        () -> Database.run(pool, "SELECT SUM(key_hash) FROM coordkit_outbox_key") == 2);
+            }
+        }
+    }
+
+    @Test
+    void poolWithReadUncommitted_delaysNoDelivery_andKeepsItsLevelForTheApplication() throws SQLException {
+        try (HikariDataSource pool = Database.pool(
+                        database().create(), config -> config.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED"));
+                Outbox outbox = SqlOutbox.builder(pool).open();
+                Connection open = pool.getConnection()) {
+            CompletableFuture<String> first = new CompletableFuture<>();
+            open.setAutoCommit(false);
+            outbox.send(open, "mail", "import", Codec.text(), "uncommitted");
+            int level = outbox.inTransaction(connection -> {
+                outbox.send("mail", "order", Codec.text(), "committed");
+                return connection.getTransactionIsolation();
+            });
+
+            outbox.deliverTo("mail", message -> first.complete(message.read(Codec.text())));
+
+            assertThat(first).succeedsWithin(PATIENCE).isEqualTo("committed");
+            assertThat(level).isEqualTo(Connection.TRANSACTION_READ_UNCOMMITTED);
+        }
+    }
+}
