@@ -269,13 +269,15 @@ class TryLocksTest {
         List<CompletableFuture<BranchReply>> waiting = tries(stock, WAITERS + 2);
         awaitRequests(1 + WAITERS);
 
-        stock.close();
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(stock::close);
 
         assertThat(waiting)
                 .allSatisfy(reply -> assertThatThrownBy(() -> answer(reply)).hasMessageContaining("is closed"));
         assertThatThrownBy(() -> answer(send(stock, "late", TRY, "b"))).hasMessageContaining("is closed");
         assertThat(hold.isHeld()).isTrue();
+        assertThat(closed).isNotDone();
         mayEnd.complete(true);
+        assertThat(closed).succeedsWithin(PATIENCE);
         assertThat(answer(begun)).isEqualTo(DONE);
         assertFree("a");
     }
