@@ -2,6 +2,7 @@ package io.coordkit.txn.core;
 
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.jdbc.internal.runner.LentConnection;
+import io.coordkit.txn.core.internal.sql.CommitBlocker.Check;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -80,6 +81,11 @@ public final class BorrowedConnection {
      */
     public void takeBack() {
         lent.takeBack();
+    }
+
+    /** As {@link #requireWhole()}, but the caller's check asks the database. It can send more in that round trip. */
+    public void requireWhole(Check check) throws SQLTransactionRollbackException {
+        keeper.requireWhole(check::run);
     }
 
     /**

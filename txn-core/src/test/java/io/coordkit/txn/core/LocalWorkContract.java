@@ -268,7 +268,7 @@ abstract class LocalWorkContract {
             }
             ordering(gid).run(connection);
         });
-        assertThat(refused).hasSize(3).allMatch(message -> message.contains("coordinator"));
+        assertThat(refused).hasSize(3).allMatch(message -> message.contains("Coordkit commits"));
         assertThat(orders(gid)).isEqualTo(1);
     }
 

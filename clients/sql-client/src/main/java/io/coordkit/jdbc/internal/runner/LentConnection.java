@@ -292,7 +292,7 @@ public final class LentConnection {
             if (target instanceof Connection && FORBIDDEN.contains(name) && !toSavepoint) {
                 throw new SQLFeatureNotSupportedException(
                         name
-                                + " is not allowed here: this transaction must commit together with a row of Coordkit. Return to commit it, or throw an exception to roll it back",
+                                + " is not allowed here: Coordkit commits this transaction, or rolls it back if the code throws",
                         CommitBlocker.INVALID_END);
             }
         }
