@@ -96,6 +96,8 @@ public final class CallerTransactions {
 
     private <T> T orRollbackOnly(Connection connection, Optional<LocalTransaction> owner, Statements.Call<T> work)
             throws SQLException {
+        int savepoint =
+                owner.map(local -> local.blocker().failedCalls.lastSavepoint()).orElse(0);
         try {
             WorkGate.requireNotExpired();
             if (owner.isPresent()) {
@@ -104,7 +106,7 @@ public final class CallerTransactions {
             return work.run();
         } catch (Exception | Error e) { // Kotlin and Lombok also throw undeclared exceptions
             if (owner.isPresent()) {
-                owner.get().blocker().veto(e);
+                owner.get().blocker().failedCalls.add(savepoint, e);
             } else {
                 markRollbackOnly(connection, e);
             }

@@ -33,8 +33,7 @@ public final class CommitBlocker {
     /** The last failure of a statement that the database has tried to run. */
     private volatile @Nullable SQLException failure;
 
-    /** Why the transaction must not commit, unless it returns to a savepoint. */
-    private volatile @Nullable SQLTransactionRollbackException veto;
+    final FailedCalls failedCalls = new FailedCalls();
 
     private volatile boolean allowsImplicitCommits;
 
@@ -60,17 +59,12 @@ public final class CommitBlocker {
         allowsImplicitCommits = allows;
     }
 
-    /** Prevents the commit, because a call has failed whose writes may be done in part. */
-    void veto(Throwable cause) {
-        veto = new SQLTransactionRollbackException(
+    private SQLTransactionRollbackException rollbackOnly(Throwable cause) {
+        return new SQLTransactionRollbackException(
                 "Transaction '" + gid
                         + "' is rollback-only, because a call of Coordkit has failed in it. Let that exception pass",
                 SqlErrors.isContention(cause) ? ROLLED_BACK : "40000",
                 cause);
-    }
-
-    void returnedToSavepoint() {
-        veto = null;
     }
 
     /** Whether a statement has failed, although the code may have caught that. */
@@ -237,7 +231,8 @@ public final class CommitBlocker {
 
     /** Checks that no statement has ended the transaction, and that it is not rollback-only. */
     public void requireOpen() throws SQLTransactionRollbackException {
-        SQLTransactionRollbackException ended = end == null ? veto : end;
+        SQLTransactionRollbackException ended =
+                end == null ? failedCalls.first().map(this::rollbackOnly).orElse(null) : end;
         if (ended != null) {
             throw ended;
         }

@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.time.Duration;
@@ -76,7 +77,7 @@ public final class LentConnection {
         this.keeper = keeper;
         this.owner = owner;
         this.showsDriver = showsDriver;
-        this.connection = (Connection) proxy(Connection.class, new Lent(session, null, false));
+        this.connection = (Connection) proxy(Connection.class, new Lent(session, null, null, false));
         this.driver = new LentPgDriver(session, connection, keeper, this::whileLent);
     }
 
@@ -189,12 +190,15 @@ public final class LentConnection {
         private final Object target;
         /** The wrapper of the object that has created the target; null for the connection. */
         private final @Nullable Object maker;
+        /** The SQL of a prepared statement. */
+        private final @Nullable String prepared;
         /** Whether this is a statement whose SQL may end the transaction. */
         private volatile boolean watched;
 
         private volatile Duration queryTimeout = Duration.ZERO;
 
-        Lent(Object target, @Nullable Object maker, boolean watched) {
+        Lent(Object target, @Nullable Object maker, @Nullable String prepared, boolean watched) {
+            this.prepared = prepared;
             this.target = target;
             this.maker = maker;
             this.watched = watched;
@@ -265,9 +269,11 @@ public final class LentConnection {
             if (target instanceof Connection) {
                 Object answer = call(method, arguments);
                 if (method.getName().equals("rollback")) {
-                    keeper.returnedToSavepoint();
+                    keeper.failedCalls.returnedTo(Objects.requireNonNull(arguments)[0]);
+                } else if (answer instanceof Savepoint) {
+                    keeper.failedCalls.savepointSet(answer);
                 }
-                return lent(proxy, answer, watch);
+                return lent(proxy, answer, sql, watch);
             }
             if (watch) {
                 watched = true;
@@ -275,8 +281,13 @@ public final class LentConnection {
             if (method.getName().equals("setQueryTimeout")) {
                 queryTimeout = Duration.ofSeconds((Integer) Objects.requireNonNull(arguments)[0]);
             }
-            boolean runs = watched && method.getName().startsWith("execute");
-            return lent(proxy, runs ? keeper.watched(() -> call(method, arguments)) : call(method, arguments), false);
+            boolean runs = method.getName().startsWith("execute");
+            Object answer = runs && watched ? keeper.watched(() -> call(method, arguments)) : call(method, arguments);
+            String executed = sql == null ? prepared : sql;
+            if (runs && executed != null) {
+                keeper.failedCalls.executed(executed);
+            }
+            return lent(proxy, answer, null, false);
         }
 
         private @Nullable Object close(Method method, Object @Nullable [] arguments) throws Throwable {
@@ -324,7 +335,7 @@ public final class LentConnection {
             }
         }
 
-        private @Nullable Object lent(Object proxy, @Nullable Object answer, boolean watch) {
+        private @Nullable Object lent(Object proxy, @Nullable Object answer, @Nullable String sql, boolean watch) {
             if (answer instanceof Connection) {
                 return connection;
             }
@@ -336,7 +347,7 @@ public final class LentConnection {
             }
             for (Class<?> type : WRAPPED) {
                 if (answer != null && type.isInstance(answer)) {
-                    return proxy(type, new Lent(answer, proxy, watch));
+                    return proxy(type, new Lent(answer, proxy, sql, watch));
                 }
             }
             return answer;

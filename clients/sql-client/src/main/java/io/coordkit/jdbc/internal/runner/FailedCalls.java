@@ -1,0 +1,62 @@
+package io.coordkit.jdbc.internal.runner;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The calls of Coordkit that have failed in one transaction. Their writes may be done in part. So each prevents the commit,
+ * until the transaction returns to a savepoint from before that call. Thread-safe; no method blocks.
+ */
+final class FailedCalls {
+    private static final Pattern SAVEPOINT = Pattern.compile(
+            "\\s*+(?:SAVEPOINT|(ROLLBACK)(?:\\s++(?:WORK|TRANSACTION))?\\s++TO(?:\\s++SAVEPOINT\\b)?)\\s++[`\"]?(\\w++)",
+            Pattern.CASE_INSENSITIVE);
+
+    /** The number of each savepoint, by its object or its name. */
+    private final Map<Object, Integer> savepoints = new HashMap<>();
+
+    /** The failures, by the number of the last savepoint before their call. */
+    private final NavigableMap<Integer, Throwable> failures = new TreeMap<>();
+
+    private int lastSavepoint;
+
+    /** Read this before a call, for {@link #add}. */
+    synchronized int lastSavepoint() {
+        return lastSavepoint;
+    }
+
+    synchronized void add(int savepointBefore, Throwable failure) {
+        failures.putIfAbsent(savepointBefore, failure);
+    }
+
+    synchronized Optional<Throwable> first() {
+        return Optional.ofNullable(failures.firstEntry()).map(Map.Entry::getValue);
+    }
+
+    synchronized void savepointSet(Object savepoint) {
+        savepoints.put(savepoint, ++lastSavepoint);
+    }
+
+    synchronized void returnedTo(Object savepoint) {
+        failures.tailMap(savepoints.getOrDefault(savepoint, Integer.MAX_VALUE)).clear();
+    }
+
+    /** Call this after each statement, which may set a savepoint or return to one. */
+    void executed(String sql) {
+        Matcher found = SAVEPOINT.matcher(sql);
+        if (found.lookingAt()) {
+            String name = found.group(2).toLowerCase(Locale.ROOT);
+            if (found.group(1) == null) {
+                savepointSet(name);
+            } else {
+                returnedTo(name);
+            }
+        }
+    }
+}
