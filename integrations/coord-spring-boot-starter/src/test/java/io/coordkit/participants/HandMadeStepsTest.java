@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.StepContext;
@@ -125,14 +124,21 @@ class HandMadeStepsTest {
     }
 
     @Test
-    void managerThatIsNoBean_cannotCommit() {
+    void managerOfJdbc_joinsTheTransactionOfJpa() {
         TransactionTemplate unknown = new TransactionTemplate(new JdbcTransactionManager(source));
         try (GuardedParticipant participant = open(
                 new TransactionAwareDataSourceProxy(source),
-                step -> unknown.executeWithoutResult(status -> tables.write(step.call())))) {
+                step -> unknown.executeWithoutResult(status -> {
+                    tables.write(step.call());
+                    if (step.call().operation() == CONFIRM) {
+                        status.setRollbackOnly();
+                    }
+                }))) {
             Calls calls = new Calls(participant, "home");
-            assertThat(calls.call(TRY)).isInstanceOf(BranchReply.Refused.class);
-            assertThat(tables.effects(calls.gid(), "1", TRY)).isZero();
+            assertThat(calls.call(TRY)).isEqualTo(Calls.DONE);
+            assertThatThrownBy(() -> calls.call(CONFIRM)).hasMessageContaining("rollback-only");
+            assertThat(Stream.of(TRY, CONFIRM).map(operation -> tables.effects(calls.gid(), "1", operation)))
+                    .containsExactly(1, 0);
         }
     }
 }

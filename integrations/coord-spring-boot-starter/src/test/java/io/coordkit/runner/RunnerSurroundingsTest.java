@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
 
+import io.coordkit.outbox.Inbox;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaStep;
@@ -40,6 +41,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +50,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -61,6 +64,7 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The runner beside the application's own transactions, sessions and pool. The tests share their applications. */
 @CoordkitServers
@@ -175,6 +179,14 @@ class RunnerSurroundingsTest {
             Account account = session.find(Account.class, cell.id());
             shop.scripts.put(cell.id(), connection -> account.effects++);
             place.call(shop, cell.id());
+
+            AtomicInteger runs = new AtomicInteger();
+            cell.another().assertFails("not repeated", connection -> {
+                account.effects++;
+                if (runs.incrementAndGet() == 1) {
+                    throw new SQLTransactionRollbackException("a deadlock", "40001");
+                }
+            });
         } finally {
             TransactionSynchronizationManager.unbindResource(factory);
         }
@@ -187,18 +199,68 @@ class RunnerSurroundingsTest {
         Shop shop = shop(stack, Server.POSTGRESQL);
         Cell inner = new Cell(shop, Place.IN_TRANSACTION);
 
-        inner.another().assertFails("no paper", connection -> {
+        new Cell(shop, Place.OWN_WRITES).assertFails("no paper", connection -> {
             inner.assertCommits(1, same -> {});
             throw new SQLException("no paper");
         });
 
         if (inner.hasSpring()) {
+            new Cell(shop, Place.LOCAL_STEP)
+                    .assertFails(
+                            "Call send without", connection -> shop.kit.outbox().inTransaction(same -> true));
             shop.template(PROPAGATION_REQUIRED).executeWithoutResult(status -> {
                 inner.another().assertCommits(1, same -> {});
                 status.setRollbackOnly();
             });
         }
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void failedOnce_isUndoneOnlyByAnEarlierSavepoint(boolean isEarlier, boolean asText) {
+        Shop shop = shop(Stack.PLAIN, Server.POSTGRESQL);
+        Cell cell = new Cell(shop, Place.IN_TRANSACTION);
+
+        Throwable failure = cell.call(connection -> {
+            Savepoint earlier = connection.setSavepoint();
+            shop.execute(connection, "SAVEPOINT earlier");
+            new Cell(shop, Place.ONCE).assertFails("no paper", same -> {
+                throw new SQLException("no paper");
+            });
+            Savepoint later = connection.setSavepoint();
+            shop.execute(connection, "SAVEPOINT later");
+            if (asText) {
+                connection
+                        .prepareStatement("rollback to " + (isEarlier ? "SAVEPOINT EARLIER" : "later"))
+                        .execute();
+            } else {
+                connection.rollback(isEarlier ? earlier : later);
+            }
+        });
+
+        assertThat(String.valueOf(failure)).contains(isEarlier ? "null" : "rollback-only");
+        cell.assertEffects(isEarlier ? 1 : 0);
+    }
+
+    @Test
+    void otherDatabase_canBeRead_inAReadOnlyOrEndedTransaction() {
+        Shop shop = shop(Stack.JDBC, Server.POSTGRESQL);
+        Cell cell = new Cell(shop, Place.ONCE);
+        Inbox.Action read = connection -> new JdbcTemplate(shop.otherDatabase).execute("SELECT 1");
+        TransactionTemplate other = new TransactionTemplate(shop.otherManager);
+
+        other.executeWithoutResult(
+                status -> shop.context().publishEvent(new Shop.Sold(() -> {}, () -> cell.call(read))));
+        cell.assertEffects(1);
+        other.setReadOnly(true);
+        other.executeWithoutResult(status -> cell.another().assertCommits(1, read));
+        cell.another()
+                .assertFails(
+                        "NOT_SUPPORTED",
+                        connection -> other.executeWithoutResult(
+                                status -> shop.template(TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
+                                        .executeWithoutResult(none -> {})));
     }
 
     @Test

@@ -78,6 +78,11 @@ final class BeanSteps implements TccSteps<Object, Object>, Framework.Source {
             protected Optional<ManagedTransactions> managerOf(DataSource source) {
                 return Optional.of(transactions);
             }
+
+            @Override
+            protected boolean isOfStarter() {
+                return true;
+            }
         };
     }
 }

@@ -39,7 +39,7 @@ class OutboxAutoConfiguration {
                 /** As with {@code @Transactional}, a routing data source sees the caller's tenant. */
                 @Override
                 public boolean borrowsAsCaller() {
-                    return isManaged();
+                    return isOfStarter();
                 }
 
                 @Override

@@ -112,8 +112,8 @@ abstract class SpringHost extends SpringFramework
         return Optional.of(managers.admitted(source));
     }
 
-    /** Whether the part runs with a manager of the application. */
-    final boolean isManaged() {
+    @Override
+    protected final boolean isOfStarter() {
         return source != null && managers != null;
     }
 }

@@ -14,6 +14,7 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.SpringProperties;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
@@ -24,6 +25,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
 
     private final ConfigurableListableBeanFactory beans;
     private final ApplicationWork work;
+    private final Thread starter = Thread.currentThread();
     private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
     private volatile @Nullable List<ManagedTransactions> found;
 
@@ -107,14 +109,18 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
         return known;
     }
 
-    /** A closing application creates no lazy beans any more. */
+    /** A closing application creates no beans. With strict locking, another thread would wait for the end of the start. */
     private Map<String, PlatformTransactionManager> managers() {
-        if (!work.isClosing()) {
+        boolean wouldWait = !work.hasAllBeans()
+                && !starter.equals(Thread.currentThread())
+                && SpringProperties.getFlag("spring.locking.strict");
+        if (!work.isClosing() && !wouldWait) {
             return BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class);
         }
         Map<String, PlatformTransactionManager> existing = new LinkedHashMap<>();
         for (String name : beans.getSingletonNames()) {
-            if (beans.getSingleton(name) instanceof PlatformTransactionManager manager) {
+            if (beans.containsSingleton(name)
+                    && beans.getSingleton(name) instanceof PlatformTransactionManager manager) {
                 existing.put(name, manager);
             }
         }

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.springframework.beans.DirectFieldAccessor;
@@ -71,6 +72,14 @@ record HibernateSessions(EntityManagerFactory factory, SessionFactory hibernate)
     boolean isOpenInView() {
         Object bound = TransactionSynchronizationManager.getResource(factory);
         return bound != null && !OuterTransactions.isInTransaction(bound);
+    }
+
+    /** Whether such a session of this factory has loaded entities. */
+    static boolean hasEntitiesInView(Object factory) {
+        return TransactionSynchronizationManager.getResource(factory) instanceof EntityManagerHolder holder
+                && !OuterTransactions.isInTransaction(holder)
+                && holder.getEntityManager().getDelegate() instanceof Session session
+                && session.getStatistics().getEntityCount() > 0;
     }
 
     /** Runs the manager's transaction with a new session on this connection. */

@@ -38,12 +38,18 @@ public final class ManagedTransactions {
     private final DataSource source;
     private final Optional<HibernateSessions> sessions;
     private final boolean hasOtherManagers;
+    private final boolean hasHibernate;
+
+    /** True for JPA. Other managers keep the state of their transaction in the holder, so it cannot be replaced. */
+    private final boolean onlyShowsConnection;
 
     /** @param source the one under which the manager binds its connection */
     ManagedTransactions(PlatformTransactionManager manager, DataSource source, ListableBeanFactory beans) {
         this.manager = manager;
         this.source = source;
-        boolean hasHibernate = Stream.of("org.hibernate.Session", "org.springframework.orm.jpa.JpaTransactionManager")
+        this.onlyShowsConnection =
+                !isOnlyJdbc() && DataSourceKeys.ofManager(manager).isPresent();
+        this.hasHibernate = Stream.of("org.hibernate.Session", "org.springframework.orm.jpa.JpaTransactionManager")
                 .allMatch(type -> ClassUtils.isPresent(type, ManagedTransactions.class.getClassLoader()));
         this.sessions = hasHibernate ? HibernateSessions.of(DataSourceKeys.target(manager), beans) : Optional.empty();
         this.hasOtherManagers = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
@@ -128,8 +134,25 @@ public final class ManagedTransactions {
                 transaction.onLentConnection(
                         lent -> sessions.get().run(lent, () -> execute(ofPart, transaction, outer, true)));
             } else if (!SpareAttempt.commits(this, ofPart, transaction)) {
-                transaction.onFrameworkConnection(() -> execute(ofPart, transaction, outer, false));
+                onOwnConnection(ofPart, transaction, outer);
             }
+        }
+    }
+
+    /** A rollback detaches the entities of a request. A repeat would then commit without the work's changes to them. */
+    private void onOwnConnection(DataSource ofPart, Framework.Transaction transaction, OuterTransactions outer)
+            throws SQLException {
+        boolean hasEntities = hasHibernate && keys().anyMatch(HibernateSessions::hasEntitiesInView);
+        try {
+            transaction.onFrameworkConnection(() -> execute(ofPart, transaction, outer, false));
+        } catch (SQLException | RuntimeException e) {
+            if (hasEntities && Failure.of(e) == Failure.CONFLICT) {
+                throw new SQLTransactionRollbackException(
+                        "Another transaction was in the way. The work is not repeated, because the rollback has detached the entities of this request. Repeat the request, or set spring.jpa.open-in-view=false",
+                        "40000",
+                        e);
+            }
+            throw e;
         }
     }
 
@@ -144,12 +167,12 @@ public final class ManagedTransactions {
                                 .orElseThrow(() ->
                                         new ConfigurationException("The transaction cannot run. " + notShared(manager)))
                                 .getConnection();
-                        TransactionSynchronizationManager.registerSynchronization(
-                                new TransactionBoundary(transaction, ofManager, duringWork, hasOtherManagers));
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionBoundary(
+                                transaction, ofManager, duringWork, hasOtherManagers, outer.isOfStarter));
                         Connection lent = isLent ? ofManager : transaction.adopt(ofManager);
-                        // A manager of an unknown kind may keep the state of its transaction in its holder.
-                        if (!isLent && DataSourceKeys.ofManager(manager).isPresent()) {
-                            duringWork.replace(source, new SharedConnection(lent));
+
+                        if (onlyShowsConnection) {
+                            duringWork.replace(source, SharedConnection.joinable(lent));
                         }
                         if (!source.equals(DataSourceKeys.of(ofPart))) {
                             duringWork.replace(DataSourceKeys.of(ofPart), new SharedConnection(lent));

@@ -80,5 +80,10 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
         public void beforeBegin(TransactionExecution execution) {
             TransactionBoundary.beforeBegin(execution);
         }
+
+        @Override
+        public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
+            TransactionBoundary.afterBegin();
+        }
     }
 }

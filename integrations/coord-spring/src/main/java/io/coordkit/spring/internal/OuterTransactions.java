@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -26,13 +27,25 @@ final class OuterTransactions implements AutoCloseable {
     private final @Nullable String name = TransactionSynchronizationManager.getCurrentTransactionName();
     private final @Nullable Integer isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
     private final Map<Object, Object> resources = new HashMap<>();
+    private final BoundResources hidden = new BoundResources();
 
-    private OuterTransactions() {}
+    /** Of the part that begins the new transaction. */
+    final boolean isOfStarter;
+
+    private OuterTransactions(boolean isOfStarter) {
+        this.isOfStarter = isOfStarter;
+    }
 
     /** Runs a new transaction, which has nothing in common with the outer ones. */
-    static void runApart(DataSource source, Optional<ManagedTransactions> manager, Framework.Transaction transaction)
+    static void runApart(
+            DataSource source,
+            Optional<ManagedTransactions> manager,
+            boolean isOfStarter,
+            Framework.Transaction transaction)
             throws SQLException {
-        try (OuterTransactions outer = new OuterTransactions()) {
+        OuterTransactions outer = new OuterTransactions(isOfStarter);
+        outer.refuseNesting();
+        try (outer) {
             outer.suspend();
             if (manager.isPresent()) {
                 manager.get().run(source, transaction, outer);
@@ -42,12 +55,25 @@ final class OuterTransactions implements AutoCloseable {
         }
     }
 
+    /** Released programs may nest the transactions of parts that they have built themselves, so that stays allowed. */
+    private void refuseNesting() {
+        if (isOfStarter
+                && callbacks.stream()
+                        .anyMatch(each -> each instanceof TransactionBoundary open && open.refusesNesting())) {
+            throw TransactionBoundary.forbidden(
+                    "This call would commit on its own, and be repeated with the step or the work around it. Call send without inTransaction, so that the message joins the current transaction");
+        }
+    }
+
     private void suspend() {
         ofApplication().forEach(TransactionSynchronization::suspend);
         TransactionSynchronizationManager.clear();
         if (isActive) {
             resources.putAll(TransactionSynchronizationManager.getResourceMap());
             resources.values().removeIf(each -> !isInTransaction(each));
+        }
+        if (!isSynchronized) { // listeners of an ended transaction run, and its resources would commit nothing
+            resources.keySet().forEach(key -> hidden.replace(key, null));
         }
     }
 
@@ -62,6 +88,13 @@ final class OuterTransactions implements AutoCloseable {
 
     /** Refuses each use of the outer resources that the new transaction has not replaced. */
     void refuseUse(BoundResources duringWork) {
+        if (isReadOnly
+                && resources.values().stream()
+                                .filter(ConnectionHolder.class::isInstance)
+                                .count()
+                        == 1) {
+            return; // the only outer transaction has nothing to roll back
+        }
         resources.forEach((key, resource) -> {
             if (resource.equals(
                     TransactionSynchronizationManager.getResourceMap().get(key))) {
@@ -75,6 +108,7 @@ final class OuterTransactions implements AutoCloseable {
 
     @Override
     public void close() {
+        hidden.close();
         TransactionSynchronizationManager.clear();
         TransactionSynchronizationManager.setActualTransactionActive(isActive);
         TransactionSynchronizationManager.setCurrentTransactionReadOnly(isReadOnly);

@@ -19,6 +19,19 @@ final class SharedConnection extends ConnectionHolder {
         super(lent);
     }
 
+    /** Returns a holder whose transaction a manager of JDBC joins, although one of JPA has begun it. */
+    static SharedConnection joinable(Connection lent) {
+        SharedConnection shared = new SharedConnection(lent);
+        shared.setTransactionActive(true);
+        return shared;
+    }
+
+    /** Whether a manager that has joined wants a rollback. */
+    static boolean isAnyRollbackOnly() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .anyMatch(each -> each instanceof SharedConnection shared && shared.isRollbackOnly());
+    }
+
     /** Runs a transaction on a data source that has no manager. */
     static void run(DataSource source, Framework.Transaction transaction, OuterTransactions outer) throws SQLException {
         transaction.onLentConnection(lent -> {

@@ -4,7 +4,6 @@ import io.coordkit.internal.Framework;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
-import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -56,17 +55,8 @@ final class SpareAttempt {
     private void work(Framework.Transaction transaction) throws SQLException {
         TransactionSynchronizationManager.initSynchronization();
         TransactionSynchronizationManager.setActualTransactionActive(true);
-        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            @Override
-            public int getOrder() {
-                return Ordered.HIGHEST_PRECEDENCE;
-            }
-
-            @Override
-            public void suspend() {
-                giveUp();
-            }
-        });
+        TransactionSynchronizationManager.registerSynchronization(
+                new TransactionBoundary.BeforeSuspension(this::giveUp));
         try {
             transaction.work();
             // The code may have caught the exception, or have published an event.

@@ -36,10 +36,15 @@ public class SpringFramework implements Framework {
         return ApplicationManagers.ofAnyApplication(source);
     }
 
+    /** Whether the starter has opened the part on a data source of the application. */
+    protected boolean isOfStarter() {
+        return false;
+    }
+
     @Override
     public void run(DataSource source, Transaction transaction) throws SQLException {
         if (hasJdbc) {
-            OuterTransactions.runApart(source, managerOf(source), transaction);
+            OuterTransactions.runApart(source, managerOf(source), isOfStarter(), transaction);
         } else {
             Framework.super.run(source, transaction);
         }

@@ -28,6 +28,7 @@ final class TransactionBoundary implements TransactionSynchronization {
     private final Connection connection;
     private final BoundResources duringWork;
     private final boolean hasOtherManagers;
+    private final boolean isOfStarter;
     private final BoundResources whileSuspended = new BoundResources();
     private boolean isEnding;
     private boolean isExplained = true;
@@ -38,7 +39,9 @@ final class TransactionBoundary implements TransactionSynchronization {
             Framework.Transaction transaction,
             Connection connection,
             BoundResources duringWork,
-            boolean hasOtherManagers) {
+            boolean hasOtherManagers,
+            boolean isOfStarter) {
+        this.isOfStarter = isOfStarter;
         this.transaction = transaction;
         this.connection = connection;
         this.duringWork = duringWork;
@@ -48,6 +51,10 @@ final class TransactionBoundary implements TransactionSynchronization {
     /** Returns the exception for a mistake that every repetition would make too. A try is refused, and a saga stops. */
     static IllegalStateException forbidden(String reason) {
         return new IllegalStateException(reason, new SQLFeatureNotSupportedException(reason));
+    }
+
+    boolean refusesNesting() {
+        return isOfStarter && !isEnding;
     }
 
     @Override
@@ -84,6 +91,29 @@ final class TransactionBoundary implements TransactionSynchronization {
             if (!next.isReadOnly()) {
                 throw forbidden(MUST_STAY);
             }
+        }
+    }
+
+    /** Call this after a manager has begun. The code must not leave a read-only transaction inside ours either. */
+    static void afterBegin() {
+        if (TransactionSynchronizationManager.hasResource(TransactionBoundary.class)
+                && TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new BeforeSuspension(() -> {
+                throw forbidden(MUST_STAY);
+            }));
+        }
+    }
+
+    /** Runs an action before any other callback is suspended. */
+    record BeforeSuspension(Runnable action) implements TransactionSynchronization {
+        @Override
+        public int getOrder() {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void suspend() {
+            action.run();
         }
     }
 
