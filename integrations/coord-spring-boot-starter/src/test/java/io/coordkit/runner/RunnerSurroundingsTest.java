@@ -244,6 +244,16 @@ class RunnerSurroundingsTest {
     }
 
     @Test
+    void jdbcInTheCallersTransactionOfJpa_isRefusedInOnceOfAnotherDatabase() {
+        Shop caller = shop(Stack.JPA, Server.POSTGRESQL);
+        Cell cell = new Cell(shop(Stack.JDBC, Server.POSTGRESQL), Place.ONCE);
+
+        caller.template(PROPAGATION_REQUIRED)
+                .executeWithoutResult(status -> cell.assertFails(
+                        "would join", connection -> new JdbcTemplate(caller.pool).update(Shop.update("any"))));
+    }
+
+    @Test
     void otherDatabase_canBeRead_inAReadOnlyOrEndedTransaction() {
         Shop shop = shop(Stack.JDBC, Server.POSTGRESQL);
         Cell cell = new Cell(shop, Place.ONCE);

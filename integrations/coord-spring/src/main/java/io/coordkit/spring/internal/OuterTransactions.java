@@ -61,7 +61,9 @@ final class OuterTransactions implements AutoCloseable {
                 && callbacks.stream()
                         .anyMatch(each -> each instanceof TransactionBoundary open && open.refusesNesting())) {
             throw TransactionBoundary.forbidden(
-                    "This call would commit on its own, and be repeated with the step or the work around it. Call send without inTransaction, so that the message joins the current transaction");
+                    "This call would commit on its own, and be repeated with the step or the work around"
+                            + " it. Call send without inTransaction, so that the message joins the current"
+                            + " transaction");
         }
     }
 
@@ -82,17 +84,18 @@ final class OuterTransactions implements AutoCloseable {
         return callbacks.stream().filter(each -> !(each instanceof TransactionBoundary));
     }
 
+    /** The manager of JPA does not mark the connection that it shows. */
     static boolean isInTransaction(@Nullable Object resource) {
-        return resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction();
+        return resource instanceof ConnectionHolder
+                || (resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
     }
 
     /** Refuses each use of the outer resources that the new transaction has not replaced. */
     void refuseUse(BoundResources duringWork) {
-        if (isReadOnly
-                && resources.values().stream()
-                                .filter(ConnectionHolder.class::isInstance)
-                                .count()
-                        == 1) {
+        long databases = resources.values().stream()
+                .filter(ConnectionHolder.class::isInstance)
+                .count();
+        if (isReadOnly && databases == 1) {
             return; // the only outer transaction has nothing to roll back
         }
         resources.forEach((key, resource) -> {
@@ -100,7 +103,9 @@ final class OuterTransactions implements AutoCloseable {
                     TransactionSynchronizationManager.getResourceMap().get(key))) {
                 duringWork.beforeUse(key, () -> {
                     throw TransactionBoundary.forbidden(
-                            "This code would join the open transaction of another transaction manager, which does not commit together with Coordkit's row. Open the outbox on that manager's data source, or use that database outside of once and inTransaction");
+                            "This code would join the open transaction of another transaction manager,"
+                                    + " which does not commit together with Coordkit's row. Open the outbox on that"
+                                    + " manager's data source, or use that database outside of once and inTransaction");
                 });
             }
         });
