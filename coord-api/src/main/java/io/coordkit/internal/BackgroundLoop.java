@@ -53,7 +53,10 @@ public final class BackgroundLoop {
         runWhile(() -> true);
     }
 
-    /** As {@link #start}, but the thread ends when it is no longer needed. Call this whenever the need may have returned. */
+    /**
+     * As {@link #start}, but the thread ends when it is no longer needed. Call this whenever the need may have
+     * returned.
+     */
     public void runWhile(BooleanSupplier isNeeded) {
         if (!hasThread.get() && !isStopped && isNeeded.getAsBoolean() && hasThread.compareAndSet(false, true)) {
             try {

@@ -19,8 +19,8 @@ public interface Framework {
     String CLIENT = "coordkit.framework";
 
     /** The message of {@link #requireNotEnded}. */
-    String ENDED =
-            "A message, a saga or the id of an inbox cannot be stored, because the connection's transaction has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW";
+    String ENDED = "A message, a saga or the id of an inbox cannot be stored, because the connection's transaction"
+            + " has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW";
 
     /** Returns the framework for a part that the application has opened itself. */
     static Framework onClassPath() {

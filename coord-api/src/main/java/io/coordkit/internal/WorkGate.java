@@ -198,7 +198,9 @@ public final class WorkGate {
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         private volatile boolean isExpired;
 
-        /** The work that has asked for this one, perhaps on another thread. If it expires, nothing commits here either. */
+        /**
+         * The work that has asked for this one, perhaps on another thread. If it expires, nothing commits here either.
+         */
         private final @Nullable Pass outer = CURRENT.get();
 
         private WorkGate gate() {

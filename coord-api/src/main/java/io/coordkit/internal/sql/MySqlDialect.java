@@ -234,8 +234,8 @@ enum MySqlDialect implements Dialect {
             session = DriverTypes.ask(connection, "org.mariadb.jdbc.Connection", "getThreadId");
         }
         return session.map(id -> (other, age) -> {
-            String same =
-                    "SELECT id FROM information_schema.processlist WHERE id = ? AND info IS NOT NULL AND time >= ? AND user = SUBSTRING_INDEX(USER(), '@', 1)";
+            String same = "SELECT id FROM information_schema.processlist WHERE id = ? AND info IS NOT NULL AND"
+                    + " time >= ? AND user = SUBSTRING_INDEX(USER(), '@', 1)";
             for (long found : other.list(row -> row.getLong(1), same, id, age.toSeconds() - 1)) {
                 other.execute("KILL QUERY " + found);
             }

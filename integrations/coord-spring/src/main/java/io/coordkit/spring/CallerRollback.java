@@ -71,8 +71,8 @@ record CallerRollback(
     public void beforeCommit(boolean readOnly) {
         if (ofMethod == null) {
             throw new IllegalStateException(
-                    reason
-                            + ". So the Spring transaction around it is rolled back too. To keep its writes, run the TCC transaction outside of it",
+                    reason + ". So the Spring transaction around it is rolled back too. To keep its writes,"
+                            + " run the TCC transaction outside of it",
                     cause);
         }
     }

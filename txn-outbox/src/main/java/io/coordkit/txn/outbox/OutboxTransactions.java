@@ -13,7 +13,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the transactions of {@link Outbox#inTransaction} and of inboxes, and repeats them after a conflict. Thread-safe. */
+/**
+ * Runs the transactions of {@link Outbox#inTransaction} and of inboxes, and repeats them after a conflict. Thread-safe.
+ */
 record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, WorkGate gate) {
     private static final Repeats REPEATS = new Repeats(Duration.ofSeconds(2), 5, OutboxTransactions::isConflict);
 

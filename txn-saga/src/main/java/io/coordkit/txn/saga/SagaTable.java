@@ -117,7 +117,8 @@ final class SagaTable {
             }
             throw new SQLTransactionRollbackException(
                     "Saga '" + row.id()
-                            + "' cannot start in this transaction. Probably another transaction has started it since this one began. Roll back and repeat, or use READ COMMITTED. Cause: "
+                            + "' cannot start in this transaction. Probably another transaction has started"
+                            + " it since this one began. Roll back and repeat, or use READ COMMITTED. Cause: "
                             + Failure.reason(e),
                     e.getSQLState(),
                     e.getErrorCode(),

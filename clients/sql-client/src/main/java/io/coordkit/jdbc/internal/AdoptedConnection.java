@@ -71,7 +71,8 @@ public final class AdoptedConnection extends LimitedStatements {
             }
             throw new SQLTimeoutException(
                     "no answer within " + answerLimit().toMillis()
-                            + " ms, so the connection was closed. Look for locked rows. For more time, raise the socketTimeout of the pool",
+                            + " ms, so the connection was closed. Look for locked rows. For more time, raise"
+                            + " the socketTimeout of the pool",
                     "08006",
                     failure);
         }

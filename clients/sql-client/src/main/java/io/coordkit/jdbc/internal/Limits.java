@@ -14,7 +14,8 @@ public record Limits(Duration answer, boolean isFirm) {
 
     /** Follows the message about a statement of the application that has reached its limit. */
     public static final String ADVICE =
-            "The limit is the pool's socketTimeout, or else one minute or the statement's longer query timeout. Look for locked rows, or raise the limit";
+            "The limit is the pool's socketTimeout, or else one minute or the statement's longer query"
+                    + " timeout. Look for locked rows, or raise the limit";
 
     /** A limit that applies only if the data source sets none. */
     public static Limits unlessSet(Duration answer) {

@@ -78,7 +78,9 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
                 .findFirst();
     }
 
-    /** Returns the manager for a data source, once this thread's work may use it. Creates one if no bean is its manager. */
+    /**
+     * Returns the manager for a data source, once this thread's work may use it. Creates one if no bean is its manager.
+     */
     public ManagedTransactions admitted(DataSource source) {
         work.admitThisThread();
         return of(source)
@@ -109,7 +111,9 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
         return known;
     }
 
-    /** A closing application creates no beans. With strict locking, another thread would wait for the end of the start. */
+    /**
+     * A closing application creates no beans. With strict locking, another thread would wait for the end of the start.
+     */
     private Map<String, PlatformTransactionManager> managers() {
         boolean wouldWait = !work.hasAllBeans()
                 && !starter.equals(Thread.currentThread())

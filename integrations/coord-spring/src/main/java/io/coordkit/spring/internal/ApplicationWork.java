@@ -73,7 +73,8 @@ public final class ApplicationWork
                     || Thread.currentThread().isInterrupted()
                     || System.nanoTime() - began > LONGEST_WAIT_FOR_START.toNanos()) {
                 throw new IllegalStateException(
-                        "The application has not created all its beans yet, so this call is repeated later. Do not wait for it in a constructor or in @PostConstruct");
+                        "The application has not created all its beans yet, so this call is repeated later."
+                                + " Do not wait for it in a constructor or in @PostConstruct");
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

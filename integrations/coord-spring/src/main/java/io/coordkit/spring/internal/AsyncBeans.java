@@ -21,9 +21,9 @@ final class AsyncBeans {
             if (advisor instanceof AsyncAnnotationAdvisor async) {
                 for (Method method : type.getMethods()) {
                     if (async.getPointcut().getMethodMatcher().matches(method, target)) {
-                        throw new ConfigurationException(
-                                name + " has @Async on " + target.getName() + "." + method.getName()
-                                        + ", so a failure of that method would count as a success. Remove @Async. Coordkit already calls it on a thread of its own");
+                        throw new ConfigurationException(name + " has @Async on " + target.getName() + "."
+                                + method.getName() + ", so a failure of that method would count as a success. Remove"
+                                + " @Async. Coordkit already calls it on a thread of its own");
                     }
                 }
             }

@@ -96,7 +96,8 @@ public final class ManagedTransactions {
 
     private static String notShared(PlatformTransactionManager manager) {
         return "Its " + manager.getClass().getSimpleName() + " does not share a connection of the data"
-                + " source, so Coordkit's row and your writes would not commit together. Use a JdbcTransactionManager, or a"
+                + " source, so Coordkit's row and your writes would not commit together. Use a"
+                + " JdbcTransactionManager, or a"
                 + " JpaTransactionManager with Hibernate's dialect, for that data source";
     }
 
@@ -148,7 +149,9 @@ public final class ManagedTransactions {
         } catch (SQLException | RuntimeException e) {
             if (hasEntities && Failure.of(e) == Failure.CONFLICT) {
                 throw new SQLTransactionRollbackException(
-                        "Another transaction was in the way. The work is not repeated, because the rollback has detached the entities of this request. Repeat the request, or set spring.jpa.open-in-view=false",
+                        "Another transaction was in the way. The work is not repeated, because the rollback"
+                                + " has detached the entities of this request. Repeat the request, or set"
+                                + " spring.jpa.open-in-view=false",
                         "40000",
                         e);
             }

@@ -1,6 +1,8 @@
 package io.coordkit.spring.internal;
 
-/** A callback by which Coordkit prevents the commit of a Spring transaction, because a TCC transaction in it has failed. */
+/**
+ * A callback by which Coordkit prevents the commit of a Spring transaction, because a TCC transaction in it has failed.
+ */
 public interface RollbackDemand {
     /** A sentence without its full stop. */
     String reason();

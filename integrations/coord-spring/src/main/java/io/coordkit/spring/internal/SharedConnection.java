@@ -56,7 +56,9 @@ final class SharedConnection extends ConnectionHolder {
                 .forEach(key -> bound.beforeUse(key, () -> {
                     if (isSameDatabase(transaction, manager.source())) {
                         throw TransactionBoundary.forbidden(
-                                "This code uses the application's DataSource, but Coordkit has opened that database by its JDBC URL. So the two would not commit together. In the coordkit properties, write app:database in place of that URL");
+                                "This code uses the application's DataSource, but Coordkit has opened that"
+                                        + " database by its JDBC URL. So the two would not commit together. In the"
+                                        + " coordkit properties, write app:database in place of that URL");
                     }
                 }));
     }

@@ -74,6 +74,7 @@ final class SpareAttempt {
     private void giveUp() {
         needsManager = true;
         throw new IllegalStateException(
-                "This code needs its transaction manager. It is rolled back, and runs again when the pool has a connection");
+                "This code needs its transaction manager. It is rolled back, and runs again when the pool"
+                        + " has a connection");
     }
 }

@@ -53,8 +53,8 @@ final class StepSynchronization {
         for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
             if (each instanceof RollbackDemand demand && demand.isPending()) {
                 throw new TxnException(
-                        demand.reason()
-                                + ". It ran inside a step, once or inTransaction, so that code is rolled back too. Run the TCC transaction before that code, and pass it the outcome",
+                        demand.reason() + ". It ran inside a step, once or inTransaction, so that code is rolled back"
+                                + " too. Run the TCC transaction before that code, and pass it the outcome",
                         null);
             }
         }

@@ -19,7 +19,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class TransactionBoundary implements TransactionSynchronization {
     private static final Logger log = LoggerFactory.getLogger(TransactionBoundary.class);
     private static final String MUST_STAY =
-            "REQUIRES_NEW, NOT_SUPPORTED and other transaction managers are not allowed in a transaction that Coordkit runs. Their writes would be repeated with its code. Let the method join the transaction, or call it after the commit";
+            "REQUIRES_NEW, NOT_SUPPORTED and other transaction managers are not allowed in a transaction"
+                    + " that Coordkit runs. Their writes would be repeated with its code. Let the method join the"
+                    + " transaction, or call it after the commit";
 
     /** From this class up to the method of the manager that has decided to suspend. */
     private static final int FRAMES = 6;

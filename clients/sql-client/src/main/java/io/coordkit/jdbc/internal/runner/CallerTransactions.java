@@ -51,11 +51,11 @@ public final class CallerTransactions {
         Optional<LocalTransaction> owner = requireOpen(connection, call);
         return orRollbackOnly(connection, owner, () -> {
             if (!runner.client.sameDatabase().isReachedBy(connection)) {
-                throw new IllegalStateException(
-                        call + " is refused, because this transaction is in "
-                                + JdbcUrl.place(
-                                        String.valueOf(connection.getMetaData().getURL()))
-                                + ". Coordkit reads another database, and would never find the row. If the data source routes by tenant, open an outbox or sagas for each tenant's database, and pass them the connection");
+                throw new IllegalStateException(call + " is refused, because this transaction is in "
+                        + JdbcUrl.place(String.valueOf(connection.getMetaData().getURL()))
+                        + ". Coordkit reads another database, and would never find the row. If the"
+                        + " data source routes by tenant, open an outbox or sagas for each tenant's"
+                        + " database, and pass them the connection");
             }
             return write.run(new Statements(connection, dialect));
         });
@@ -88,8 +88,8 @@ public final class CallerTransactions {
         }
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    call
-                            + " needs a transaction, but the connection is in auto-commit mode. Call setAutoCommit(false) first");
+                    call + " needs a transaction, but the connection is in auto-commit mode. Call"
+                            + " setAutoCommit(false) first");
         }
         return owner;
     }

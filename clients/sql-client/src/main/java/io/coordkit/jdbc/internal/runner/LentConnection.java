@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * {@code commit} and {@code rollback}. It also refuses statements that make the database commit the transaction first,
  * such as {@code TRUNCATE}. Refused statements never run. Calls that change nothing, such as
  * {@code setAutoCommit(false)}, are allowed. {@code unwrap} returns only wrappers: of JDBC's interfaces, and of
- * PostgreSQL's {@code PGConnection} for {@code COPY}.
+ * PostgreSQL's {@code PGConnection} for {@code COPY}. Only the connection for a framework also shows the driver.
  *
  * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they refuse all calls, also
  * on other threads. So code that is still running cannot write into the next transaction on the connection. As
@@ -302,8 +302,8 @@ public final class LentConnection {
             boolean toSavepoint = name.equals("rollback") && arguments != null;
             if (target instanceof Connection && FORBIDDEN.contains(name) && !toSavepoint) {
                 throw new SQLFeatureNotSupportedException(
-                        name
-                                + " is not allowed here: Coordkit commits this transaction, or rolls it back if the code throws",
+                        name + " is not allowed here: Coordkit commits this transaction, or rolls it back"
+                                + " if the code throws",
                         CommitBlocker.INVALID_END);
             }
         }

@@ -130,7 +130,8 @@ public final class LocalTransaction {
         if (!mark.set(sql, false)) {
             throw new SQLTransactionRollbackException(
                     "Transaction '" + blocker.name()
-                            + "' was rolled back in the middle of its work, probably after a deadlock that the code has caught",
+                            + "' was rolled back in the middle of its work, probably after a deadlock that"
+                            + " the code has caught",
                     "40001");
         }
     }

@@ -93,7 +93,8 @@ final class NewTransaction<T extends @Nullable Object> implements Framework.Tran
         if (!local().end().isCommitted()) {
             throw new TxnException(
                     "Transaction '" + name
-                            + "' was rolled back by its transaction manager. Look for a callback that marks it as rollback-only",
+                            + "' was rolled back by its transaction manager. Look for a callback that marks"
+                            + " it as rollback-only",
                     null);
         }
         return true;
