@@ -3,6 +3,7 @@ package io.coordkit.lock.sql;
 import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.Session;
+import io.coordkit.time.Uninterruptibly;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -10,7 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +26,7 @@ final class PostgreSqlNotifications implements Notifications {
     private static final String DRIVER = "org.postgresql.PGConnection";
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PROBE_STEP = Duration.ofMillis(50);
+    private static final Duration WAIT_FOR_OTHER = Duration.ofMillis(800);
 
     /** @param tickets separated by spaces; the first one is notified */
     static boolean send(Statements sql, String tickets) throws SQLException {
@@ -37,7 +42,7 @@ final class PostgreSqlNotifications implements Notifications {
         }
         long probe = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, 0); // no request has such a ticket
         try (Subscription subscription = listen(session)) {
-            others.call(other -> send(other, Long.toString(probe))).join();
+            soon(others.call(other -> send(other, Long.toString(probe))));
             for (long sent = System.nanoTime(); System.nanoTime() - sent < PROBE_TIMEOUT.toNanos(); ) {
                 if (subscription.await(PROBE_STEP).stream().anyMatch(each -> each.notified() == probe)) {
                     return true;
@@ -55,8 +60,17 @@ final class PostgreSqlNotifications implements Notifications {
     private static boolean keepsItsProcess(Session session, SqlDatabase others) throws SQLException {
         int first = process(session);
         return process(session) == first
-                && others.call(PostgreSqlNotifications::process).join() != first
+                && soon(others.call(PostgreSqlNotifications::process)) != first
                 && process(session) == first;
+    }
+
+    /** The probe may hold the pool's last connection. Requests would then time out together with its own call. */
+    private static <T> T soon(CompletableFuture<T> call) throws SQLException {
+        try {
+            return Uninterruptibly.get(call, WAIT_FOR_OTHER);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new SQLException("The probe got no answer on a second connection", e);
+        }
     }
 
     private static int process(Statements sql) throws SQLException {

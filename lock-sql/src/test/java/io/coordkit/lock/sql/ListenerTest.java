@@ -26,9 +26,11 @@ import io.coordkit.testkit.server.UrlDataSource;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -144,6 +146,38 @@ class ListenerTest {
             try (Connection ofApplication = pool.getConnection()) {
                 assertWokenByTheRelease(holder, waiter, woken);
                 assertThat(ofApplication.isClosed()).isFalse();
+            }
+        }
+    }
+
+    /** The probe listens on one connection, and sends on another. The application takes that one just before. */
+    @Test
+    void probeWithoutASecondConnection_returnsItsFirst(PostgreSqlServer server) throws Exception {
+        TestDatabase database = new TestDatabase(server.createDatabase("starved_probe"));
+        CompletableFuture<Boolean> isStarved = new CompletableFuture<>();
+        CompletableFuture<Boolean> hasRoom = new CompletableFuture<>();
+        HikariDataSource pool = new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (!hasRoom.isDone() && database.count(LISTENERS) == 1) {
+                    isStarved.complete(true);
+                    hasRoom.join();
+                }
+                return super.getConnection();
+            }
+        };
+        pool.setJdbcUrl(database.url());
+        pool.setMaximumPoolSize(4);
+        try (pool;
+                LockBackend backend = using(pool)) {
+            try {
+                granted(backend, "a");
+                waiting(backend, "a", () -> {});
+                assertThat(isStarved).succeedsWithin(MAX_WAIT);
+
+                Patiently.await("the end of the probe", Duration.ofSeconds(4), () -> database.count(LISTENERS) == 0);
+            } finally {
+                hasRoom.complete(true);
             }
         }
     }
