@@ -90,17 +90,20 @@ class MistakesTest {
                     "lends connections as they are",
                     "X2 X14 X49",
                     in(
-                            "core.BorrowedConnection$Lent",
+                            MutantLoader.RUNNER + "LentConnection$Lent",
                             named("invoke"),
                             MethodCall.invoke(named("call")).withArgument(1, 2))),
             mistake(
                     "does not see that a deadlock has rolled everything back",
                     "X52",
-                    in("core.BorrowedConnection", named("requireWhole"), StubMethod.INSTANCE)),
+                    in(MutantLoader.RUNNER + "CommitBlocker", named("requireWhole"), StubMethod.INSTANCE)),
             mistake(
                     "takes nothing back that it has lent",
                     "X49",
-                    in("core.BorrowedConnection", named("takeBack").or(named("revoke")), StubMethod.INSTANCE)),
+                    in(
+                            MutantLoader.RUNNER + "LentConnection",
+                            named("takeBack").or(named("revoke")),
+                            StubMethod.INSTANCE)),
             mistake(
                     "takes all logs of one name for one",
                     "X54",
@@ -275,13 +278,16 @@ class MistakesTest {
     private static MutantLoader.Change in(
             String type, ElementMatcher<MethodDescription> method, Implementation instead) {
         return new MutantLoader.Change(
-                "io.coordkit.txn." + type, right -> right.method(method).intercept(instead));
+                fullName(type), right -> right.method(method).intercept(instead));
     }
 
     private static MutantLoader.Change in(String type, ElementMatcher<MethodDescription> method, Class<?> before) {
         return new MutantLoader.Change(
-                "io.coordkit.txn." + type,
-                right -> right.visit(Advice.to(before).on(method)));
+                fullName(type), right -> right.visit(Advice.to(before).on(method)));
+    }
+
+    private static String fullName(String type) {
+        return type.startsWith(MutantLoader.RUNNER) ? type : "io.coordkit.txn." + type;
     }
 
     /** Turns every end into a commit. */

@@ -16,9 +16,15 @@ import net.bytebuddy.pool.TypePool;
  * shared with the other loaders, because the JVM needs a long time for each class that it loads.
  */
 final class MutantLoader extends ClassLoader {
+    static final String RUNNER = "io.coordkit.jdbc.internal.runner.";
+
     /** The packages, each with those that are below it. A package only uses itself and packages before it. */
     private static final List<String> LAYERS = List.of(
-            "io.coordkit.txn.", "io.coordkit.txn.core.", "io.coordkit.txn.coordinator.", "io.coordkit.txn.twophase.");
+            "io.coordkit.txn.",
+            RUNNER,
+            "io.coordkit.txn.core.",
+            "io.coordkit.txn.coordinator.",
+            "io.coordkit.txn.twophase.");
 
     private final List<Change> changes;
     private final int lowest;
