@@ -40,6 +40,12 @@ public interface Dialect {
                         "Database '" + product + "' is not supported; use PostgreSQL, MySQL, MariaDB or H2"));
     }
 
+    /** Whether the connection has this dialect. Unlike {@link #of(Connection)}, this accepts any database. */
+    static boolean fits(Dialect dialect, Connection connection) throws SQLException {
+        return dialect.products()
+                .contains(connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT));
+    }
+
     static Stream<Dialect> all() {
         return Stream.of(DatabaseKind.values()).map(Dialect::of);
     }

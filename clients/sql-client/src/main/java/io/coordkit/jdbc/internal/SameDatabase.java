@@ -1,10 +1,9 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -32,13 +31,13 @@ public final class SameDatabase {
 
     /** Whether statements on this connection reach the client's tables. Usually takes no round trip. */
     public boolean isReachedBy(Connection connection) throws SQLException {
-        DatabaseMetaData about = connection.getMetaData();
-        String url = String.valueOf(about.getURL());
+
+        String url = String.valueOf(connection.getMetaData().getURL());
         if (urls.contains(url)) {
             return true;
         }
-        String product = about.getDatabaseProductName().toLowerCase(Locale.ROOT);
-        boolean isSame = lane.once(own -> own.dialect().products().contains(product)
+
+        boolean isSame = lane.once(own -> Dialect.fits(own.dialect(), connection)
                 && own.dialect()
                         .identity(own)
                         .equals(own.dialect().identity(new Statements(connection, own.dialect()))));
