@@ -1,6 +1,11 @@
 package io.coordkit.txn;
 
-/** Lets the body of a transaction enlist branches. Not thread-safe. Cannot be used after the body has returned. */
+/**
+ * Lets the body of a transaction add branches. Cannot be used after the body has returned.
+ *
+ * <p>Thread-safe: calls from several threads run one after the other, and each gets its own result. Their order decides
+ * the branch ids. If a gid runs again with another order, that run cannot get the stored results.
+ */
 public interface TccTransaction {
 
     /** The transaction's global id. */

@@ -3,8 +3,8 @@ package io.coordkit.txn;
 import java.sql.Connection;
 
 /**
- * Lets the body of a two-phase commit transaction write to databases and enlist remote participants. Not thread-safe.
- * Cannot be used after the body has returned.
+ * Lets the body of a two-phase commit transaction write to databases and enlist remote participants. Cannot be used
+ * after the body has returned. Thread-safe, but each connection is for one thread at a time.
  */
 public interface TwoPhaseTransaction {
 

@@ -551,7 +551,10 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public void alterInPlace(Statements sql, String alter) throws SQLException {
+        Duration limit = Duration.ofSeconds(1);
+        // On MariaDB, a prepared branch without a connection holds only locks of InnoDB, which have their own limit.
         sql.with(
-                session("lock_wait_timeout", Duration.ofSeconds(1)), () -> sql.update(alter + ", ALGORITHM = INSTANT"));
+                session("lock_wait_timeout", limit),
+                () -> sql.with(limitLockWait(limit), () -> sql.update(alter + ", ALGORITHM = INSTANT")));
     }
 }

@@ -3,7 +3,10 @@ package io.coordkit.txn.spi;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Connects a coordinator to a participant, by a local call or by a network client. Thread-safe. */
+/**
+ * Connects a coordinator to a participant, by a local call or by a network client. The participant must get each call
+ * unchanged, because the log recognises a branch by the call's values. Thread-safe.
+ */
 @FunctionalInterface
 public interface BranchEndpoint extends AutoCloseable {
 

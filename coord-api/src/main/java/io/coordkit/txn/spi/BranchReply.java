@@ -87,7 +87,7 @@ public sealed interface BranchReply {
          * confirm.
          */
         WRONG_STATE,
-        /** An earlier call about the same branch had another payload, or was for another participant. */
+        /** An earlier call with the same gid and branch id had another payload, participant or log. */
         PAYLOAD_MISMATCH,
         /**
          * The branch has already ended without the coordinator, and contrary to its decision. Or a stored procedure may

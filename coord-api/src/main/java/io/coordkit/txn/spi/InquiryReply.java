@@ -1,5 +1,7 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.txn.internal.BranchIdentity;
+
 /** A log's answer to a participant that asks for the outcome of one branch. */
 public sealed interface InquiryReply {
 
@@ -22,17 +24,36 @@ public sealed interface InquiryReply {
     record Cancel(long epoch, String reason) implements InquiryReply {}
 
     /**
-     * Returns the answer about one branch of a decided transaction. The answer is to confirm if the transaction is
-     * committed and the branch belongs to it. Otherwise, the answer is to cancel.
+     * Returns the answer to an inquiry about a decided transaction. The answer is to confirm if the commit has a branch
+     * with the inquiry's branch id, participant and payload. Values that the inquiry lacks are not compared. Otherwise,
+     * the answer is to cancel.
+     *
+     * @param transaction the entry in the log
+     */
+    static InquiryReply to(Inquiry inquiry, TxnRecord transaction) {
+        return about(BranchIdentity.of(inquiry), transaction);
+    }
+
+    /**
+     * Returns the answer about the branch with this id. Prefer {@link #to}, which also recognises a branch that another
+     * run of the gid has left under the same id.
      *
      * @param transaction the entry in the log
      */
     static InquiryReply of(TxnRecord transaction, String branch) {
+        return about(BranchIdentity.of(transaction.gid(), branch), transaction);
+    }
+
+    private static InquiryReply about(BranchIdentity branch, TxnRecord transaction) {
+        long epoch = transaction.epoch();
         if (!transaction.decision().isCommit()) {
-            return new Cancel(transaction.epoch(), transaction.reason());
+            return new Cancel(epoch, transaction.reason());
         }
-        return transaction.includes(branch)
-                ? new Confirm(transaction.epoch())
-                : new Cancel(transaction.epoch(), "the transaction was committed without this branch");
+        return switch (branch.compareWithDecided(transaction)) {
+            case NONE -> new Confirm(epoch);
+            case PARTICIPANT -> new Cancel(epoch, "another run has committed this branch id with another participant");
+            case REQUEST -> new Cancel(epoch, "another run has committed this branch id with another request");
+            case LOG, GID, NUMBER -> new Cancel(epoch, "the transaction was committed without this branch");
+        };
     }
 }

@@ -35,7 +35,7 @@ public record TxnRecord(
         return state.isCommit() ? Decision.COMMIT : Decision.abort(reason);
     }
 
-    /** Whether the decision applies to that branch. If not, the branch must be cancelled. */
+    /** Whether the decision has a branch with that id. {@link InquiryReply#to} compares the whole branch. */
     public boolean includes(String branch) {
         return branches.stream().anyMatch(each -> each.id().equals(branch));
     }

@@ -2,12 +2,14 @@ package io.coordkit.txn.twophase;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The id of a transaction's branch in a database. Its text has five parts with colons between them: number, deadline,
  * connection, serial number and owner. The deadline, the connection and the serial number are in base 36. A transaction
  * can run again with the same global id (gid). The connection and the serial number then distinguish the branches of
- * the two runs.
+ * the two runs. In a participant's branch, capital letters can follow the serial number, see {@link ParticipantCodes}.
+ * No release reads that part, so all releases accept the letters.
  *
  * @param text the whole id, as databases and transaction logs store it
  * @param number the branch's number in its transaction. A coordinator knows a participant's branch by this number, and
@@ -23,6 +25,7 @@ record BranchId(String text, String number, Instant deadline, long connection, S
     private static final char SEPARATOR = ':';
     private static final int PARTS = 5;
     private static final int SERIALS = RADIX * RADIX;
+    private static final Pattern NOT_CODE = Pattern.compile("[^A-Z]+");
 
     /** Creates an id without an owner. */
     static BranchId of(String number, Instant deadline, long connection, int serial) {
@@ -35,6 +38,16 @@ record BranchId(String text, String number, Instant deadline, long connection, S
                 + SEPARATOR
                 + Integer.toString(Math.floorMod(serial, SERIALS), RADIX);
         return new BranchId(text, number, Instant.ofEpochMilli(millis), connection, "");
+    }
+
+    /** Call this before {@link #ownedBy}. */
+    BranchId withParticipantCode(String code) {
+        return new BranchId(text + code, number, deadline, connection, owner);
+    }
+
+    /** The code of the participant's name; empty if the id has none. */
+    String participantCode() {
+        return NOT_CODE.matcher(text.substring(number.length())).replaceAll("");
     }
 
     BranchId ownedBy(String newOwner) {

@@ -2,8 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -35,15 +35,15 @@ final class BranchVotes implements AutoCloseable {
 
     private final ConcurrentMap<BranchName, Vote> pending = new ConcurrentHashMap<>();
 
-    private record Vote(Payload payload, CompletableFuture<BranchReply> reply) {}
+    private record Vote(BranchIdentity branch, CompletableFuture<BranchReply> reply) {}
 
     /** The latest branches that were rolled back. A late prepare of one of these is refused. */
     private final Set<Cancelled> cancelled = LatestSet.of(CANCELS_REMEMBERED);
 
     /** @param deadline distinguishes transactions that had the same global id, one after the other */
-    private record Cancelled(BranchName name, Instant deadline) {
+    private record Cancelled(BranchName name, String participant, Instant deadline) {
         static Cancelled of(BranchCall call) {
-            return new Cancelled(BranchName.of(call), call.deadline());
+            return new Cancelled(BranchName.of(call), call.participant(), call.deadline());
         }
     }
 
@@ -58,8 +58,9 @@ final class BranchVotes implements AutoCloseable {
     }
 
     /** Whether the branch's work is still running, so that the branch has not voted yet. */
-    boolean isPending(BranchName name) {
-        return pending.containsKey(name);
+    boolean isPending(BranchCall call) {
+        Vote vote = pending.get(BranchName.of(call));
+        return vote != null && !vote.branch().compare(BranchIdentity.of(call)).isForeign();
     }
 
     /**
@@ -87,11 +88,13 @@ final class BranchVotes implements AutoCloseable {
         }
         BranchName name = BranchName.of(call);
         CompletableFuture<BranchReply> mine = new CompletableFuture<>();
-        Vote other = pending.putIfAbsent(name, new Vote(call.payload(), mine));
+        BranchIdentity branch = BranchIdentity.of(call);
+        Vote other = pending.putIfAbsent(name, new Vote(branch, mine));
         if (other != null) {
-            return other.payload().equals(call.payload())
+            BranchIdentity.Difference difference = other.branch().compare(branch);
+            return difference == BranchIdentity.Difference.NONE
                     ? other.reply().copy()
-                    : CompletableFuture.completedStage(ParticipantPreparation.anotherPayload(call));
+                    : CompletableFuture.completedStage(other.branch().refuse(call, difference));
         }
         CompletionStage<BranchReply> vote = isTooLate(call)
                 ? CompletableFuture.completedStage(new BranchReply.Refused(

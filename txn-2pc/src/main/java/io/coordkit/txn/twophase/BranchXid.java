@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.core.internal.CoordinatorId;
+import io.coordkit.txn.internal.CoordinatorId;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
@@ -44,6 +44,12 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
                 .orElseThrow(() -> new IllegalArgumentException(
                         "coordinator must be a name, a slash and the number of its start, was '" + coordinator + "'"));
         return new BranchXid(gid, id, home, known).fitting();
+    }
+
+    /** Returns the same id with the code of its participant's name, unless there is no room for it. */
+    BranchXid withParticipantCode(String code, String logName) {
+        BranchXid longer = new BranchXid(gid, id.withParticipantCode(code), logName, coordinator).fitting();
+        return longer.leavesRoomForOwner() ? longer : this;
     }
 
     /** Returns the same id with an owner, see {@link ResourceName#owner}. */
@@ -155,7 +161,11 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
 
     @Override
     public byte[] getBranchQualifier() {
-        return bytes(id.text() + ' ' + home + ' ' + coordinator.toString(BranchId.RADIX));
+        return bytes(qualifier());
+    }
+
+    String qualifier() {
+        return id.text() + ' ' + home + ' ' + coordinator.toString(BranchId.RADIX);
     }
 
     private static byte[] bytes(String text) {

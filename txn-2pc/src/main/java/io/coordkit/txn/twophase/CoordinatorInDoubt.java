@@ -26,6 +26,11 @@ record CoordinatorInDoubt(OpenDatabase database, String home, Map<String, Inquir
         return xid.branch();
     }
 
+    @Override
+    public String sentName(BranchXid xid) {
+        return "";
+    }
+
     /**
      * Returns false while this process has the branch's connection, because phase two then ends the branch. But if the
      * branch's deadline passed more than a minute ago, returns true.

@@ -129,6 +129,10 @@ final class DatabaseRegistration {
         return facts().owner();
     }
 
+    ResourceName names() {
+        return facts().name();
+    }
+
     /**
      * Removes the registered name from the database after the coordinator has failed to start. Keeps a name that an
      * earlier start has stored.

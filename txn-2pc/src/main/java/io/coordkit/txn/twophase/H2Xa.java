@@ -47,8 +47,8 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, Table table) {
-        return new XaGuard(database, table);
+    public XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier) {
+        return new XaGuard(database, table, hasQualifier);
     }
 
     @Override

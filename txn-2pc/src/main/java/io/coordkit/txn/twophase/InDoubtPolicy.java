@@ -20,6 +20,9 @@ interface InDoubtPolicy {
     /** The id of the branch in the transaction log that decides about it. */
     String branchId(BranchXid xid);
 
+    /** The participant's name in that log; empty if it is unknown, or if the id alone identifies the branch. */
+    String sentName(BranchXid xid);
+
     /** Whether to ask the transaction log about a branch that two scans in a row have found. */
     boolean asksAbout(BranchXid xid);
 

@@ -243,7 +243,7 @@ final class InDoubtScan {
                     xid,
                     "log '" + name + "' decides about it, but this participant can only ask "
                             + policy.logs().keySet() + ". Name that log in the participant's asks(...), too");
-        } else if (asked.add(xid)) {
+        } else {
             ask(xid, name, inquiries);
         }
     }
@@ -251,9 +251,13 @@ final class InDoubtScan {
     /** Does not wait for the answer, so that a log that does not answer cannot delay the branches of other logs. */
     private void ask(BranchXid xid, String name, InquiryEndpoint inquiries) {
         TxnOrigin origin = new TxnOrigin(name, xid.coordinator().toString(), 1, xid.deadline());
-        var unused = inquiries
-                .ask(new Inquiry(xid.gid(), policy.branchId(xid), origin))
-                .whenCompleteAsync((reply, failure) -> settle(xid, name, reply, failure), settling);
+        // Needs no hash: the guard row of a prepared branch keeps every other request from being prepared.
+        Inquiry inquiry = new Inquiry(xid.gid(), policy.branchId(xid), origin).about(policy.sentName(xid), "");
+        if (asked.add(xid)) {
+            var unused = inquiries
+                    .ask(inquiry)
+                    .whenCompleteAsync((reply, failure) -> settle(xid, name, reply, failure), settling);
+        }
     }
 
     private void settle(BranchXid xid, String name, @Nullable InquiryReply reply, @Nullable Throwable failure) {

@@ -141,6 +141,11 @@ final class OpenDatabase implements BranchEndpoint {
         return registration.server();
     }
 
+    /** The names that are stored in this database. */
+    ResourceName names() {
+        return registration.names();
+    }
+
     /** Whether the plain queries of a branch lock rows. See {@link DatabaseRegistration#isSerializable}. */
     boolean isSerializable() {
         return registration.isSerializable();

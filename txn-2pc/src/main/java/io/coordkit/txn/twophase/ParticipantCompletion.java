@@ -14,13 +14,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles the calls that a participant gets after its branches have voted: pre-commit, commit and rollback. Repeated
  * calls get the same answer. If a branch has already done the opposite of the decision, the call is refused as a
- * heuristic outcome. Thread-safe.
+ * heuristic outcome. A branch of another log or participant with the same gid and number is never ended. Thread-safe.
  */
 final class ParticipantCompletion {
     private static final Logger log = LoggerFactory.getLogger(ParticipantCompletion.class);
 
     private final OpenDatabase database;
     private final XaGuard guard;
+    private final ParticipantCodes codes;
     private final BranchVotes votes;
     private final boolean readOnly;
     private final Duration retention;
@@ -33,12 +34,14 @@ final class ParticipantCompletion {
     ParticipantCompletion(
             OpenDatabase database,
             XaGuard guard,
+            ParticipantCodes codes,
             BranchVotes votes,
             boolean readOnly,
             Duration retention,
             @Nullable ThreePhaseBranches threePhase) {
         this.database = database;
         this.guard = guard;
+        this.codes = codes;
         this.votes = votes;
         this.readOnly = readOnly;
         this.retention = retention;
@@ -49,7 +52,7 @@ final class ParticipantCompletion {
         if (readOnly) {
             return new BranchReply.Done();
         }
-        if (threePhase == null || database.findPrepared(BranchName.of(call)).isEmpty()) {
+        if (threePhase == null || findPrepared(call).isEmpty()) {
             return new BranchReply.Refused(
                     BranchReply.Code.WRONG_STATE, call + " came, but the branch is not prepared");
         }
@@ -58,25 +61,47 @@ final class ParticipantCompletion {
 
     /** Commits or rolls back a branch, as its transaction was decided. */
     BranchReply end(BranchCall call, boolean commit) {
-        return threePhase == null
+        return threePhase == null || meetsForeign(call)
                 ? endPrepared(call, commit)
                 : threePhase.decided(call, commit, () -> endPrepared(call, commit));
     }
 
+    /** The row of a three-phase commit has no participant in its key, so it must not get another branch's decision. */
+    private boolean meetsForeign(BranchCall call) {
+        return guard.preparedOrCommitted(BranchName.of(call))
+                .filter(xid -> !isOwn(xid, call))
+                .isPresent();
+    }
+
+    private boolean isOwn(BranchXid xid, BranchCall call) {
+        return codes.refusal(xid, call).isEmpty();
+    }
+
+    private Optional<BranchXid> findPrepared(BranchCall call) {
+        return database.findPrepared(BranchName.of(call)).filter(xid -> isOwn(xid, call));
+    }
+
+    /** Whether the guard table proves that the call's own branch is committed. */
+    private boolean isCommitted(BranchCall call) {
+        BranchName name = BranchName.of(call);
+        return guard.isDone(name)
+                && guard.committed(name).map(xid -> isOwn(xid, call)).orElse(true);
+    }
+
     private BranchReply endPrepared(BranchCall call, boolean commit) {
         BranchName name = BranchName.of(call);
-        Supplier<BranchReply> unknown = () -> commit ? committed(call, name) : rolledBack(name);
+        Supplier<BranchReply> unknown = () -> commit ? committed(call, name) : rolledBack(call, name);
         if (!commit && !readOnly) {
             votes.cancel(call);
         }
-        boolean working = votes.isPending(name);
+        boolean working = votes.isPending(call);
         if (working && !commit) {
             // Closes the connection. After a mere rollback, the work would continue there without a transaction.
             database.held().stream()
                     .filter(branch -> name.equals(BranchName.of(branch.xid())) && !branch.isPrepared())
                     .forEach(database::abort);
         }
-        Optional<BranchXid> prepared = database.findPrepared(name);
+        Optional<BranchXid> prepared = findPrepared(call);
         if (prepared.isEmpty() && working) {
             throw new TxnException(name + " is still at work and cannot be ended yet", null);
         }
@@ -87,8 +112,8 @@ final class ParticipantCompletion {
      * The answer to the rollback of a branch that is not prepared. A row in the guard table proves that the branch was
      * committed, so the rollback is refused.
      */
-    private BranchReply rolledBack(BranchName name) {
-        return !readOnly && guard.isDone(name)
+    private BranchReply rolledBack(BranchCall call, BranchName name) {
+        return !readOnly && isCommitted(call)
                 ? new BranchReply.Refused(
                         BranchReply.Code.HEURISTIC,
                         name + " should be rolled back, but has been committed in database '" + database.name()
@@ -104,7 +129,7 @@ final class ParticipantCompletion {
         if (readOnly) {
             return new BranchReply.Done();
         }
-        if (guard.isDone(name)) {
+        if (isCommitted(call)) {
             database.awaitReplicated();
             return new BranchReply.Done();
         }

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 record ParticipantInDoubt(
         OpenDatabase database,
+        ParticipantCodes codes,
         Map<String, InquiryEndpoint> logs,
-        @Nullable ThreePhaseBranches threePhase) implements InDoubtPolicy {
+        @Nullable ThreePhaseBranches threePhase)
+        implements InDoubtPolicy {
 
     /**
      * The full name of the transaction log that decides. The branch's id may contain only a short form of that name.
@@ -26,6 +28,11 @@ record ParticipantInDoubt(
     @Override
     public String branchId(BranchXid xid) {
         return xid.number();
+    }
+
+    @Override
+    public String sentName(BranchXid xid) {
+        return codes.sentName(xid);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ final class ParticipantPreparation<P> {
 
     private final OpenDatabase database;
     private final XaGuard guard;
+    private final ParticipantCodes codes;
     private final XaStep.Work<P> work;
     private final PayloadReader<P> reader;
     private final boolean readOnly;
@@ -44,6 +47,7 @@ final class ParticipantPreparation<P> {
     ParticipantPreparation(
             OpenDatabase database,
             XaGuard guard,
+            ParticipantCodes codes,
             XaStep.Work<P> work,
             PayloadReader<P> reader,
             boolean readOnly,
@@ -51,6 +55,7 @@ final class ParticipantPreparation<P> {
             Scheduler scheduler) {
         this.database = database;
         this.guard = guard;
+        this.codes = codes;
         this.work = work;
         this.reader = reader;
         this.readOnly = readOnly;
@@ -79,12 +84,6 @@ final class ParticipantPreparation<P> {
         }
     }
 
-    static BranchReply anotherPayload(BranchCall call) {
-        return new BranchReply.Refused(
-                BranchReply.Code.PAYLOAD_MISMATCH,
-                call + " has a different payload than an earlier call about this branch");
-    }
-
     private BranchReply canCommit(BranchCall call, @Nullable MultiHold holds) {
         if (readOnly) {
             return prepare(call, holds); // a read-only branch ends with its vote, so it never has to end by itself
@@ -95,25 +94,34 @@ final class ParticipantPreparation<P> {
                     "participant '" + call.participant()
                             + "' does not support three-phase commits: set endsAlone(...) on the participant");
         }
-        return threePhase.begin(call).orElseGet(() -> prepare(call, holds));
+        return threePhase
+                .begin(call)
+                .map(certain -> foreign(call).orElse(certain))
+                .orElseGet(() -> prepare(call, holds));
     }
 
     private BranchReply prepare(BranchCall call, @Nullable MultiHold holds) {
         BranchName name = BranchName.of(call);
-        if (call.attempt() > 1 && database.findPrepared(name).isPresent()) {
-            return repeated(call, name);
+        // A first attempt does not ask the database. It waits for the guard row of a branch that another process holds.
+        Optional<BranchXid> prepared = call.attempt() > 1 ? database.findPrepared(name) : heldForeign(call);
+        if (prepared.isPresent()) {
+            return repeated(call, prepared);
         }
+        String code = readOnly ? "" : codes.code(call.participant());
         XaBranch branch;
         try {
-            branch = database.begin(connection -> xid(call, connection), readOnly);
+            branch = database.begin(
+                    connection -> xid(call, connection)
+                            .withParticipantCode(code, call.origin().home()),
+                    readOnly);
         } catch (RefusedException e) {
             return e.toReply();
         }
         Scheduled end = scheduler.schedule(timeLeft(call), () -> expire(call, branch));
         boolean worked = false;
         try {
-            if (!readOnly && !guard.isNew(branch.session(), name, call.payload())) {
-                return repeated(call, name);
+            if (!readOnly && !guard.isNew(branch.session(), branch.xid(), call.payload())) {
+                return repeated(call, guard.committed(name));
             }
             work.run(new XaStep(call, BranchHandles.on(branch.lent()).open(), holds), read(reader, call));
             if (holds != null) {
@@ -170,10 +178,29 @@ final class ParticipantPreparation<P> {
         database.abort(branch);
     }
 
-    /** The answer to a repeated prepare, for a branch that is already prepared or committed. */
-    private BranchReply repeated(BranchCall call, BranchName name) {
+    private Optional<BranchXid> heldForeign(BranchCall call) {
+        return database.heldPrepared().stream()
+                .filter(xid -> BranchName.of(xid).equals(BranchName.of(call)))
+                .filter(xid -> codes.refusal(xid, call).isPresent())
+                .findFirst();
+    }
+
+    /** Returns a refusal if another log or participant has prepared or committed the call's gid and number. */
+    private Optional<BranchReply> foreign(BranchCall call) {
+        return guard.preparedOrCommitted(BranchName.of(call)).flatMap(xid -> codes.refusal(xid, call));
+    }
+
+    /**
+     * The answer to a prepare whose gid and number are already prepared or committed.
+     *
+     * @param earlier the id of that branch, if it is known
+     */
+    private BranchReply repeated(BranchCall call, Optional<BranchXid> earlier) {
         database.awaitReplicated();
-        return guard.hadAnotherPayload(name, call.payload()) ? anotherPayload(call) : new BranchReply.Done();
+        return earlier.flatMap(xid -> codes.refusal(xid, call))
+                .orElseGet(() -> guard.hadAnotherPayload(BranchName.of(call), call.payload())
+                        ? BranchIdentity.of(call).refuse(call, BranchIdentity.Difference.REQUEST)
+                        : new BranchReply.Done());
     }
 
     /**

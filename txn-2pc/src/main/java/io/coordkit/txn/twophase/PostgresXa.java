@@ -87,8 +87,8 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, Table table) {
-        return new PostgresXaGuard(database, table);
+    public XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier) {
+        return new PostgresXaGuard(database, table, hasQualifier);
     }
 
     /** True, because {@link #start} sends the branch's limits. */

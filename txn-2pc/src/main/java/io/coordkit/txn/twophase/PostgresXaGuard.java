@@ -17,8 +17,8 @@ final class PostgresXaGuard extends XaGuard {
             + " objsubid = 1 AND CAST(classid AS BIGINT) << 32 | CAST(objid AS BIGINT) = ? AND database ="
             + " (SELECT oid FROM pg_database WHERE datname = current_database()))";
 
-    PostgresXaGuard(OpenDatabase database, Table table) {
-        super(database, table);
+    PostgresXaGuard(OpenDatabase database, Table table, boolean hasQualifier) {
+        super(database, table, hasQualifier);
     }
 
     @Override

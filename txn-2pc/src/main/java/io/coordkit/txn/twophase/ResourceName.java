@@ -88,6 +88,19 @@ final class ResourceName {
         return read(sql, OWNER + key).map(Kept::name);
     }
 
+    /** Stores a participant's name under this code, unless the code is taken. Returns the code's name. */
+    String keepParticipant(Statements sql, String code, String name) throws SQLException {
+        return keep(sql, participantKey(code), name).name();
+    }
+
+    Optional<String> participant(Statements sql, String code) throws SQLException {
+        return read(sql, participantKey(code)).map(Kept::name);
+    }
+
+    private String participantKey(String code) {
+        return "code " + code + " for " + key;
+    }
+
     /** Reads the owner's row in a way that waits for the standby. The standby then also has all earlier writes. */
     void awaitReplicated(Statements sql) throws SQLException {
         String onceReplicated = sql.dialect().onceReplicated();

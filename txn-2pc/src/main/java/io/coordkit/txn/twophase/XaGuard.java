@@ -6,30 +6,47 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.sql.LaterColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A participant's guard table. It has one row for each branch whose work is done, written in the same database
  * transaction as the work. So a repeated call does not do the work again. Thread-safe.
  */
 class XaGuard {
+    private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     private static final String TABLE = "coordkit_xa_guard";
 
     private final OpenDatabase database;
     private final Table table;
+    private final boolean hasQualifier;
 
-    XaGuard(OpenDatabase database, Table table) {
+    XaGuard(OpenDatabase database, Table table, boolean hasQualifier) {
         this.database = database;
         this.table = table;
+        this.hasQualifier = hasQualifier;
     }
 
-    /** Creates the table if it does not exist. */
+    /** Creates the table if it does not exist, and adds the column that earlier releases lack. */
     static XaGuard open(OpenDatabase database) throws SQLException {
-        return database.server().guard(database, database.table(TABLE));
+        Table table = database.table(TABLE);
+        Optional<LaterColumns.Missing> missing = database.ask(sql -> LaterColumns.add(sql, table, XaGuard.class));
+        missing.ifPresent(column -> log.warn(
+                "Database '{}': table {} lacks the column qualifier. If another log or participant uses the gid and the"
+                        + " request of a committed branch, its work is skipped. The column could not be added: {}. Run"
+                        + " this statement, then restart: {}",
+                database.name(),
+                table.shown(),
+                column.reason(),
+                column.statement()));
+        return database.server().guard(database, table, missing.isEmpty());
     }
 
     /**
@@ -38,14 +55,18 @@ class XaGuard {
      *
      * @return false if the branch has been committed before
      */
-    final boolean isNew(Statements sql, BranchName name, Payload payload) throws SQLException {
+    final boolean isNew(Statements sql, BranchXid xid, Payload payload) throws SQLException {
+        BranchName name = BranchName.of(xid);
+        List<String> values = new ArrayList<>(List.of(name.gid(), name.branch(), payload.sha256()));
+        if (hasQualifier) {
+            values.add(xid.qualifier());
+        }
         try {
             sql.update(
-                    "INSERT INTO " + table + " (gid, branch, payload_hash, done_ms) SELECT ?, ?, ?, "
+                    "INSERT INTO " + table + " (gid, branch, payload_hash, " + (hasQualifier ? "qualifier, " : "")
+                            + "done_ms) SELECT " + Statements.marks(values) + ", "
                             + sql.dialect().nowMillis() + " FROM " + oneRow(name, payload),
-                    name.gid(),
-                    name.branch(),
-                    payload.sha256());
+                    values);
             return true;
         } catch (SQLException e) {
             if (Failure.of(e) == Failure.DUPLICATE_KEY) {
@@ -68,6 +89,25 @@ class XaGuard {
      */
     final boolean isDone(BranchName name) {
         return ask(name, sql -> payloadHash(sql, name)).isPresent();
+    }
+
+    /**
+     * Returns the id under which a branch with this gid and number was committed; empty if none is stored.
+     *
+     * @throws TxnException if the database does not answer
+     */
+    final Optional<BranchXid> committed(BranchName name) {
+        if (!hasQualifier) {
+            return Optional.empty();
+        }
+        String query = "SELECT qualifier FROM " + table + " WHERE gid = ? AND branch = ? AND qualifier IS NOT NULL";
+        return ask(name, sql -> sql.first(row -> row.getString(1), query, name.gid(), name.branch()))
+                .flatMap(qualifier -> BranchXid.parse(name.gid(), qualifier));
+    }
+
+    /** Looks for a prepared branch first, because it may be committed in between. */
+    final Optional<BranchXid> preparedOrCommitted(BranchName name) {
+        return database.findPrepared(name).or(() -> committed(name));
     }
 
     /**

@@ -119,13 +119,15 @@ public final class XaParticipant<P> implements BranchEndpoint {
         this.threePhase = parts.alone == null || parts.readOnly
                 ? null
                 : ThreePhaseBranches.open(database, asked, parts.alone, scheduler, threads, parts.askEvery);
+        ParticipantCodes codes = new ParticipantCodes(database);
         ParticipantPreparation<P> work = new ParticipantPreparation<>(
-                database, guard, parts.work, parts.reader, parts.readOnly, threePhase, scheduler);
+                database, guard, codes, parts.work, parts.reader, parts.readOnly, threePhase, scheduler);
         this.votes = new BranchVotes(database.name(), work, parts.homes.keySet(), parts.database.maxConnections());
-        this.completion = new ParticipantCompletion(database, guard, votes, parts.readOnly, retention, threePhase);
+        this.completion =
+                new ParticipantCompletion(database, guard, codes, votes, parts.readOnly, retention, threePhase);
         this.scan = new InDoubtScan(
                 database,
-                new ParticipantInDoubt(database, threePhase == null ? asked : threePhase.homes(), threePhase),
+                new ParticipantInDoubt(database, codes, threePhase == null ? asked : threePhase.homes(), threePhase),
                 scheduler,
                 parts.askEvery);
         this.purges = new BackgroundLoop(

@@ -38,7 +38,7 @@ interface XaServer {
     String randomOrder();
 
     /** Returns the guard of a participant. */
-    XaGuard guard(OpenDatabase database, Table table);
+    XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier);
 
     /** Makes a new connection ready for branches. The caller closes it if this fails. */
     PooledXa open(XaSession session) throws SQLException;

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import org.jdbi.v3.core.Jdbi;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A transaction with two-phase commit. The application uses it only inside the transaction's body. After the body has
- * returned, the transaction accepts no new branches. Not thread-safe, except for methods that say so.
+ * returned, the transaction accepts no new branches. Its public methods are thread-safe, but each connection is for
+ * one thread at a time.
  */
 @SuppressWarnings("deprecation")
 public final class XaTransaction implements TwoPhaseTransaction {
@@ -36,7 +38,13 @@ public final class XaTransaction implements TwoPhaseTransaction {
     private final Start start;
     private final Supplier<Duration> timeLeft;
     private final AtomicInteger serial;
+
+    /** Held while a branch is added, because its number is chosen before the wait for its connection. */
+    private final ReentrantLock adding = new ReentrantLock();
+
+    /** Its monitor guards all changes of the branches. There are none after {@link #close}. */
     private final Map<String, XaBranch> begun = new LinkedHashMap<>();
+
     private final Set<String> readOnly = new HashSet<>();
     private boolean rolledBack;
     private volatile boolean expired;
@@ -69,24 +77,46 @@ public final class XaTransaction implements TwoPhaseTransaction {
             throw new IllegalArgumentException("participant must be a remote participant, but '" + participant
                     + "' is a database: write to it by connection(\"" + participant + "\")");
         }
-        return branches.enlist(participant, payload);
+        return inTurn(() -> {
+            synchronized (begun) {
+                requireInBody();
+                return branches.enlist(participant, payload);
+            }
+        });
+    }
+
+    private <T> T inTurn(Supplier<T> change) {
+        adding.lock();
+        try {
+            return change.get();
+        } finally {
+            adding.unlock();
+        }
+    }
+
+    private Optional<XaBranch> find(String resource) {
+        synchronized (begun) {
+            return Optional.ofNullable(begun.get(resource));
+        }
     }
 
     @Override
     public void readOnly(String resource) {
         String name = database(resource).name();
-        XaBranch branch = begun.get(name);
-        if (branch != null && !branch.isReadOnly()) {
-            throw new IllegalStateException("Transaction '" + gid() + "' has already used database '" + resource
-                    + "': call readOnly(...) before its first connection");
-        }
-        readOnly.add(name);
+        var unusedIsNew = inTurn(() -> {
+            if (find(name).filter(branch -> !branch.isReadOnly()).isPresent()) {
+                throw new IllegalStateException("Transaction '" + gid() + "' has already used database '" + resource
+                        + "': call readOnly(...) before its first connection");
+            }
+            return readOnly.add(name);
+        });
     }
 
     @Override
     public Connection connection(String resource) {
-        XaBranch known = begun.get(resource);
-        return known == null ? begin(resource).lent() : known.lent();
+        return find(resource)
+                .orElseGet(() -> inTurn(() -> find(resource).orElseGet(() -> begin(resource))))
+                .lent();
     }
 
     /** The same as {@link XaDatabase#jdbi(TwoPhaseTransaction)}. */
@@ -133,8 +163,9 @@ public final class XaTransaction implements TwoPhaseTransaction {
                 requireOpen();
             }
             begun.put(resource, branch);
+            branches.add(
+                    new TxnBranch(branch.xid().branch(), resource, branch.xid().payload()));
         }
-        branches.add(new TxnBranch(branch.xid().branch(), resource, branch.xid().payload()));
         return branch;
     }
 
@@ -146,6 +177,10 @@ public final class XaTransaction implements TwoPhaseTransaction {
         if (expired) {
             throw new TxnException(Kind.REFUSED, outOfTime(), null);
         }
+        requireInBody();
+    }
+
+    private void requireInBody() {
         if (returned) {
             throw new IllegalStateException(
                     "Transaction '" + gid() + "' takes no more branches: its body has returned");

@@ -3,6 +3,7 @@
 -- home: who uses the name, either the coordinators on one transaction log or all participants.
 -- name: the registered name.
 -- If home begins with "owner for", name is a random id that marks the branches of these users.
+-- If home begins with "code", name is the participant for which that code stands in XA ids.
 CREATE TABLE IF NOT EXISTS coordkit_xa_resource (
   home VARCHAR(64) COLLATE "C" NOT NULL,
   name VARCHAR(64) NOT NULL,

@@ -34,7 +34,7 @@ public final class Answers {
             case BUSINESS -> refused.reason();
             case LATE_TRY -> "the transaction had been cancelled there before";
             case WRONG_STATE, HEURISTIC -> "the transaction had ended there before";
-            case PAYLOAD_MISMATCH -> "the same gid was used there before with another payload";
+            case PAYLOAD_MISMATCH -> "the same gid was used there before with another payload, participant or log";
             case UNSUPPORTED ->
                 refused.reason().startsWith(GuardedCalls.FORBIDDEN)
                         ? refused.reason()

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,15 +75,16 @@ final class FirstPhase {
     /**
      * Runs the try of one branch before {@link #start}, and waits for its vote.
      *
-     * @return the proposed abort, if the phase has ended; empty if the branch has voted yes
+     * @return the refusal, for {@link #refused}; empty if the branch has voted yes, or if the phase has {@link #ended}
      */
-    Optional<Verdict> tryNow(TxnBranch branch, BranchEndpoint endpoint) throws InterruptedException {
+    Optional<BranchReply.Refused> tryNow(TxnBranch branch, BranchEndpoint endpoint) throws InterruptedException {
         late = isOver(left());
         CompletableFuture<Boolean> yes = new CompletableFuture<>();
+        CompletableFuture<BranchReply.Refused> no = new CompletableFuture<>();
         missing(branch, Reason.NOT_CALLED, "not called yet");
-        new Question(branch, endpoint, Operation.TRY, () -> yes.complete(true)).attempt(1);
-        await(CompletableFuture.anyOf(yes, verdict));
-        return ended();
+        new Question(branch, endpoint, Operation.TRY, () -> yes.complete(true), no::complete).attempt(1);
+        await(CompletableFuture.anyOf(yes, no, verdict));
+        return Optional.ofNullable(no.getNow(null));
     }
 
     /** The proposed decision; empty while the phase has not ended. */
@@ -145,9 +147,11 @@ final class FirstPhase {
                         round + 1);
             }
         };
-        branches.forEach(branch -> new Question(
-                        branch, runtime.participants().get(branch.participant()), rounds.get(round), done)
-                .attempt(1));
+        Operation operation = rounds.get(round);
+        for (TxnBranch branch : branches) {
+            BranchEndpoint endpoint = runtime.participants().get(branch.participant());
+            new Question(branch, endpoint, operation, done, no -> refused(branch, operation, no)).attempt(1);
+        }
     }
 
     private void missing(TxnBranch branch, Reason reason, String details) {
@@ -173,20 +177,44 @@ final class FirstPhase {
         return verdict.join();
     }
 
+    /** Ends the phase with an abort, because a branch has voted no. */
+    void refused(TxnBranch branch, Operation operation, BranchReply.Refused refused) {
+        if (refused.code() != Code.BUSINESS) {
+            log.warn(
+                    "Transaction {} {}: {} was refused, {}", gid, name(branch), operation, Answers.line(refused, null));
+        }
+        if (Conflicts.isConflict(refused)) {
+            abort(new AbortCause(AbortCode.BUSY, branch.participant(), ""), refused.reason());
+            return;
+        }
+        abort(
+                refused.code() == Code.BUSINESS
+                        ? new AbortCause(AbortCode.REFUSED, branch.participant(), refused.businessCode())
+                        : new AbortCause(AbortCode.PROTOCOL_ERROR, branch.participant(), ""),
+                participant(branch) + " refused: " + Answers.forCaller(refused));
+    }
+
     /** One operation that one branch is asked to do. The call is repeated until there is an answer. */
     private final class Question {
         private final TxnBranch branch;
         private final @Nullable BranchEndpoint endpoint;
         private final Operation operation;
         private final Runnable done;
+        private final Consumer<BranchReply.Refused> onRefusal;
         private volatile boolean called;
 
         /** @param done runs when the branch has voted yes */
-        Question(TxnBranch branch, @Nullable BranchEndpoint endpoint, Operation operation, Runnable done) {
+        Question(
+                TxnBranch branch,
+                @Nullable BranchEndpoint endpoint,
+                Operation operation,
+                Runnable done,
+                Consumer<BranchReply.Refused> onRefusal) {
             this.branch = branch;
             this.endpoint = endpoint;
             this.operation = operation;
             this.done = done;
+            this.onRefusal = onRefusal;
         }
 
         void attempt(int attempt) {
@@ -218,7 +246,7 @@ final class FirstPhase {
 
         private void answered(int attempt, @Nullable BranchReply reply, @Nullable Throwable failure) {
             if (reply instanceof BranchReply.Refused refused) {
-                refused(refused);
+                onRefusal.accept(refused);
             } else if (reply instanceof BranchReply.Done || reply instanceof BranchReply.ReadOnly) {
                 if (reply instanceof BranchReply.ReadOnly) {
                     readOnly.add(branch);
@@ -228,26 +256,6 @@ final class FirstPhase {
             } else if (!verdict.isDone()) {
                 repeat(attempt, Answers.line(reply, failure), failure);
             }
-        }
-
-        private void refused(BranchReply.Refused refused) {
-            if (refused.code() != Code.BUSINESS) {
-                log.warn(
-                        "Transaction {} {}: {} was refused, {}",
-                        gid,
-                        name(branch),
-                        operation,
-                        Answers.line(refused, null));
-            }
-            if (Conflicts.isConflict(refused)) {
-                abort(new AbortCause(AbortCode.BUSY, branch.participant(), ""), refused.reason());
-                return;
-            }
-            abort(
-                    refused.code() == Code.BUSINESS
-                            ? new AbortCause(AbortCode.REFUSED, branch.participant(), refused.businessCode())
-                            : new AbortCause(AbortCode.PROTOCOL_ERROR, branch.participant(), ""),
-                    participant(branch) + " refused: " + Answers.forCaller(refused));
         }
 
         private void repeat(int attempt, String result, @Nullable Throwable failure) {

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Refusals.</b> When another coordinator takes over a transaction, it calls participants with a higher number,
  * the epoch. Participants then refuse calls with a lower epoch. After such a refusal, the transaction log is asked. If
- * it confirms that another coordinator has taken over, this second phase stops. Any other refusal shows a defect. It is
- * logged as an ERROR, and the call is repeated after the longest wait of the retry schedule.
+ * it confirms that another coordinator has taken over, this second phase stops. A cancel is also refused while the
+ * branch is reserved with the request of another run. Any other refusal shows a defect, and is logged as an ERROR. The
+ * call is repeated after the longest wait of the retry schedule.
  *
  * <p><b>Giving up.</b> After a limited number of attempts, the transaction is marked for an operator. This happens at
  * once if a branch has already done the opposite of the decision. Thread-safe.
@@ -193,6 +194,19 @@ final class SecondPhase {
 
     private void refused(TxnBranch branch, int attempt, BranchReply.Refused refused) {
         Duration delay = runtime.retry().slowest(runtime.random());
+        if (refused.code() == Code.PAYLOAD_MISMATCH && operation() == Operation.CANCEL) {
+            log.warn(
+                    "Transaction {} branch {} ({}): CANCEL attempt {} has met the reservation of another run: {}. The"
+                            + " participant ends that reservation when it has asked the log. {}",
+                    transaction.gid(),
+                    branch.id(),
+                    branch.participant(),
+                    attempt,
+                    refused.reason(),
+                    next(attempt, delay));
+            repeat(branch, attempt, delay);
+            return;
+        }
         log.error(
                 "Transaction {} branch {} ({}): {} attempt {} was refused, {}: {}. The decision stands. Check the"
                         + " participant's address, its guard row, and which coordinators are running. {}",

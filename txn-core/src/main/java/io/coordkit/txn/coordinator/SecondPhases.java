@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnState;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnBranch;
@@ -74,12 +75,12 @@ final class SecondPhases implements TxnDesk.Owner {
         CompletableFuture<Boolean> cancelled;
         if (!isFinished && entry.coordinator().equals(runtime.membership().coordinator())) {
             start(entry, traceparent, start, end);
-            cancelled = cancelOthers(entry, traceparent, run, entry.branches());
+            cancelled = cancelOthers(entry, traceparent, run, true);
         } else {
             end.complete(isFinished);
             observeDecision(entry, start);
             // An earlier abort may have cancelled its branches before this run tried them again.
-            cancelled = cancelOthers(entry, traceparent, run, entry.state().isCommit() ? entry.branches() : List.of());
+            cancelled = cancelOthers(entry, traceparent, run, entry.state().isCommit());
         }
         return end.thenCombine(cancelled, (acknowledged, unused) -> acknowledged);
     }
@@ -166,13 +167,13 @@ final class SecondPhases implements TxnDesk.Owner {
      * <p>The cancel has this run's deadline, and not that of the entry. Otherwise participants would not recognize a
      * try of this run that arrives after the cancel.
      *
-     * @param told the branches that get the decision in the second phase
+     * @param tellsDecided whether the second phase takes care of the branches in the entry
      * @return completes when these cancels have ended here; at once if there are none
      */
     private CompletableFuture<Boolean> cancelOthers(
-            TxnRecord entry, String traceparent, TxnProposal run, List<TxnBranch> told) {
+            TxnRecord entry, String traceparent, TxnProposal run, boolean tellsDecided) {
         List<TxnBranch> others = run.branches().stream()
-                .filter(branch -> told.stream().noneMatch(decided -> isSame(entry, decided, branch)))
+                .filter(branch -> !tellsDecided || !isCovered(entry, branch))
                 .toList();
         CompletableFuture<Boolean> end = new CompletableFuture<>();
         if (others.isEmpty()) {
@@ -198,10 +199,14 @@ final class SecondPhases implements TxnDesk.Owner {
         return end;
     }
 
-    private static boolean isSame(TxnRecord entry, TxnBranch decided, TxnBranch tried) {
+    private static boolean isCovered(TxnRecord entry, TxnBranch tried) {
+        if (entry.branches().contains(tried)) {
+            return true; // the usual case needs no hash
+        }
         return entry.state().isCommit()
-                ? decided.id().equals(tried.id()) && decided.participant().equals(tried.participant())
-                : decided.equals(tried);
+                && !BranchIdentity.of(entry.gid(), tried)
+                        .compareWithDecided(entry)
+                        .isForeign();
     }
 
     /** Whether the transaction's second phase runs here, with the epoch of the entry or a higher one. */

@@ -7,16 +7,21 @@ import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TryFailedException;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.OpenRun;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +36,11 @@ final class TransactionRun implements OpenRun {
     private final LogContext context;
     private final FirstPhase phase;
 
-    /** The ids of the branches that {@link #call} has tried, with or without success. */
-    private final Set<String> called = new HashSet<>();
+    /** The branches that {@link #call} has tried, with or without success, by their ids. */
+    private final Map<String, TxnBranch> called = new HashMap<>();
 
-    private boolean interrupted;
+    /** The body can make its calls on other threads. An interrupt of those is not passed on to the caller. */
+    private @Nullable Thread interruptedThread;
 
     TransactionRun(String gid, Start began, TransactionRunner runner, CoordinatorRuntime runtime) {
         this.runner = runner;
@@ -51,21 +57,49 @@ final class TransactionRun implements OpenRun {
     }
 
     @Override
-    public Optional<Payload> call(List<TxnBranch> branches, boolean withResult) {
+    public Optional<Payload> call(List<TxnBranch> branches, boolean withResult, Predicate<Payload> isSameRequest) {
         abortIfTooLarge(branches);
         phase.ended().ifPresent(this::fail);
         TxnBranch branch = branches.get(branches.size() - 1);
         BranchEndpoint participant =
                 Objects.requireNonNull(runtime.participants().get(branch.participant()));
         ResultEndpoint results = new ResultEndpoint(participant);
-        called.add(branch.id());
+        BranchEndpoint endpoint = withResult ? results : participant;
         try {
-            phase.tryNow(branch, withResult ? results : participant).ifPresent(this::fail);
+            Optional<BranchReply.Refused> refusal = tryNow(branch, endpoint);
+            Optional<TxnBranch> earlier = refusal.filter(no -> no.code() == BranchReply.Code.PAYLOAD_MISMATCH)
+                    .flatMap(no -> committedWithOtherBytes(branch))
+                    .filter(committed -> isSameRequest.test(committed.payload()));
+            if (earlier.isPresent()) {
+                refusal = tryNow(earlier.get(), endpoint); // has no effect, and returns the stored result
+            }
+            refusal.ifPresent(no -> context.run(() -> phase.refused(branch, Operation.TRY, no)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             fail(interrupt());
         }
+        phase.ended().ifPresent(this::fail);
         return results.result();
+    }
+
+    private Optional<BranchReply.Refused> tryNow(TxnBranch branch, BranchEndpoint endpoint)
+            throws InterruptedException {
+        called.put(branch.id(), branch);
+        return phase.tryNow(branch, endpoint);
+    }
+
+    /** A request gets other bytes when its class gains a property, even if the property has no value. */
+    private Optional<TxnBranch> committedWithOtherBytes(TxnBranch branch) {
+        BranchIdentity tried = BranchIdentity.of(context.gid(), branch);
+        try {
+            return runtime.threads()
+                    .askLog(() -> runtime.log().find(context.gid()))
+                    .filter(entry -> entry.state().isCommit())
+                    .filter(entry -> tried.compareWithDecided(entry) == BranchIdentity.Difference.REQUEST)
+                    .flatMap(tried::findIn);
+        } catch (TxnException e) {
+            return Optional.empty(); // the refusal stands, and the decision reports a log that stays unavailable
+        }
     }
 
     private void fail(Verdict abort) {
@@ -78,7 +112,7 @@ final class TransactionRun implements OpenRun {
 
     /** Proposes an abort, unless the first phase has just ended. */
     private Verdict interrupt() {
-        interrupted = true;
+        interruptedThread = Thread.currentThread();
         return phase.abort(AbortCause.of(AbortCode.INTERRUPTED), "interrupted while the branches were tried");
     }
 
@@ -92,9 +126,11 @@ final class TransactionRun implements OpenRun {
             throws InterruptedException {
         try {
             abortIfTooLarge(branches);
-            List<TxnBranch> tried = phase.ended().isEmpty()
-                    ? branches
-                    : branches.stream().filter(this::isCalled).toList();
+            boolean mayCommit = phase.ended().isEmpty();
+            List<TxnBranch> tried = branches.stream()
+                    .filter(branch -> mayCommit || isCalled(branch))
+                    .map(branch -> called.getOrDefault(branch.id(), branch))
+                    .toList();
             return decide(
                     tried, value, work == null ? DecisionWriter.inLog(runtime) : DecisionWriter.with(work, runtime));
         } finally {
@@ -103,13 +139,17 @@ final class TransactionRun implements OpenRun {
     }
 
     private boolean isCalled(TxnBranch branch) {
-        return called.contains(branch.id());
+        return called.containsKey(branch.id());
+    }
+
+    private boolean wasInterrupted() {
+        return Thread.currentThread().equals(interruptedThread);
     }
 
     /** Asks the branches that have not voted yet, and writes the decision. */
     <T> Outcome<T> decide(List<TxnBranch> branches, T value, DecisionWriter<T> writer) throws InterruptedException {
         phase.start(branches.stream().filter(branch -> !isCalled(branch)).toList());
-        if (interrupted) {
+        if (wasInterrupted()) {
             var unusedFlag = Thread.interrupted(); // it is reported at the end
         }
         Verdict proposed;
@@ -118,6 +158,7 @@ final class TransactionRun implements OpenRun {
         } catch (InterruptedException e) {
             proposed = interrupt();
         }
+        boolean interrupted = wasInterrupted();
         List<TxnBranch> open = branches.stream()
                 .filter(branch -> !phase.readOnly().contains(branch))
                 .toList();

@@ -4,6 +4,7 @@ import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
@@ -11,13 +12,11 @@ import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -190,15 +189,17 @@ final class TransactionRunner {
                         gid,
                         new TxnException(
                                 "An earlier run has committed transaction '" + gid + "' without a branch that this run"
-                                        + " has called. That branch is cancelled, so this run has no value. Use a new"
+                                        + " has called. Its calls had other participants, other requests or another"
+                                        + " order. Only that run takes effect, so this one has no value. Use a new"
                                         + " gid for different work",
                                 null));
     }
 
     private static boolean hasAll(TxnRecord entry, List<TxnBranch> branches) {
-        Map<String, String> participants =
-                entry.branches().stream().collect(Collectors.toMap(TxnBranch::id, TxnBranch::participant));
-        return branches.stream().allMatch(branch -> branch.participant().equals(participants.get(branch.id())));
+        return branches.stream()
+                .filter(branch -> !entry.branches().contains(branch)) // the usual case needs no hash
+                .allMatch(branch -> BranchIdentity.of(entry.gid(), branch).compareWithDecided(entry)
+                        == BranchIdentity.Difference.NONE);
     }
 
     /** Whether this proposal wrote the entry in the log, and not an earlier run of the same transaction. */

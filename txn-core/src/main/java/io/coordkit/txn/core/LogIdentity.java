@@ -3,7 +3,7 @@ package io.coordkit.txn.core;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.core.internal.CoordinatorId;
+import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnLog;

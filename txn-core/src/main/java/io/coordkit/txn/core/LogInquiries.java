@@ -84,7 +84,7 @@ public final class LogInquiries implements InquiryEndpoint {
         TxnProposal abort = new TxnProposal(
                 inquiry.gid(), Decision.abort(REASON), inquiry.origin().deadline(), coordinator, List.of());
         InquiryReply answer = log.resolve(abort)
-                .map(transaction -> InquiryReply.of(transaction, inquiry.branch()))
+                .map(transaction -> InquiryReply.to(inquiry, transaction))
                 .orElseGet(InquiryReply.Undecided::new);
         Divergences.check(log, inquiry, answer);
         return answer;

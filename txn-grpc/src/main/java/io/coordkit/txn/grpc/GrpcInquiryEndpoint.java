@@ -40,6 +40,8 @@ final class GrpcInquiryEndpoint implements InquiryEndpoint {
                 .setCoordinator(inquiry.origin().coordinator())
                 .setEpoch(inquiry.origin().epoch())
                 .setDeadlineMillis(inquiry.origin().deadline().toEpochMilli())
+                .setParticipant(inquiry.participant())
+                .setPayloadHash(inquiry.payloadHash())
                 .build();
         ListenableFuture<OutcomeAnswer> answer = RootContext.call(() ->
                 stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS).ask(question));

@@ -6,6 +6,7 @@ import io.coordkit.txn.grpc.v1.OutcomesGrpc;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -69,13 +70,14 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
 
     private static Inquiry inquiry(OutcomeQuestion question) {
         return new Inquiry(
-                question.getGid(),
-                question.getBranch(),
-                new TxnOrigin(
-                        question.getHome(),
-                        question.getCoordinator(),
-                        question.getEpoch(),
-                        Instant.ofEpochMilli(question.getDeadlineMillis())));
+                        question.getGid(),
+                        TxnNames.branch(question.getBranch()),
+                        new TxnOrigin(
+                                question.getHome(),
+                                question.getCoordinator(),
+                                question.getEpoch(),
+                                Instant.ofEpochMilli(question.getDeadlineMillis())))
+                .about(question.getParticipant(), question.getPayloadHash());
     }
 
     private static OutcomeAnswer message(InquiryReply reply) {

@@ -36,7 +36,11 @@ final class ReceivedRequest {
 
     Inquiry inquiry() {
         requireFormat();
-        return new Inquiry(read(Wire.GID, TxnNames::gid), read(Wire.BRANCH, TxnNames::branch), origin());
+        Inquiry inquiry = new Inquiry(read(Wire.GID, TxnNames::gid), read(Wire.BRANCH, TxnNames::branch), origin());
+        String participant = optional(Wire.PARTICIPANT).isEmpty() ? "" : participant();
+        return optional(Wire.PAYLOAD_HASH).isEmpty()
+                ? inquiry.about(participant, "")
+                : read(Wire.PAYLOAD_HASH, hash -> inquiry.about(participant, hash));
     }
 
     BranchCall call(byte[] body) {

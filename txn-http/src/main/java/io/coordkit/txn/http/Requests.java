@@ -31,7 +31,11 @@ final class Requests {
     }
 
     static Message of(Inquiry inquiry) {
-        return new Message(about(Wire.INQUIRE, inquiry.gid(), inquiry.branch(), inquiry.origin()), new byte[0]);
+        Map<String, String> headers = about(Wire.INQUIRE, inquiry.gid(), inquiry.branch(), inquiry.origin());
+        headers.put(Wire.PARTICIPANT, inquiry.participant());
+        headers.put(Wire.PAYLOAD_HASH, inquiry.payloadHash());
+        headers.values().removeIf(String::isEmpty);
+        return new Message(headers, new byte[0]);
     }
 
     static Message of(String operation, SagaCall call) {

@@ -24,6 +24,7 @@ final class Wire {
     static final String PARTICIPANT = "coordkit-participant";
     static final String ATTEMPT = "coordkit-attempt";
     static final String PAYLOAD_LENGTH = "coordkit-payload-length";
+    static final String PAYLOAD_HASH = "coordkit-payload-hash";
     static final String WANTS_RESULT = "coordkit-wants-result";
     static final String REASON = "coordkit-reason";
     static final String ANSWER = "coordkit-answer";

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.sql.ResultSet;
@@ -42,9 +43,15 @@ record GuardRow(
                 Objects.requireNonNullElse(row.getString("business_code"), ""));
     }
 
-    /** Returns the refusal that each call gets if the row is in doubt, or belongs to another participant. */
+    /**
+     * Returns the refusal that each call gets if the row is in doubt, or belongs to another participant. This includes
+     * a compensation: sagas have no inquiries, so nothing else would undo the action.
+     *
+     * <p>The run's random id stands for both log and gid. Requests are not compared, because the first one counts.
+     */
     Optional<TryReply> obstacle(SagaCall call, String reader) {
-        if (!participant.equals(reader)) {
+        BranchIdentity step = BranchIdentity.of(call.run(), call.step());
+        if (step.ownedBy(participant).compare(step.ownedBy(reader)).isForeign()) {
             return Optional.of(refuse(
                     BranchReply.Code.PAYLOAD_MISMATCH,
                     call + " is about a step of participant '" + participant

@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * <p>In the table, "run" means that the business logic runs. "Done" and "record only" mean that the call succeeds
  * without it. "Late" and "wrong" mean that the call is refused.
  *
+ * <p>The row's key is only the gid and the number. So a call can meet the row of another log, participant or request;
+ * see {@link OtherBranchException}.
+ *
  * <p>A confirm without a row is old if the transaction's deadline is older than the retention. The branch was confirmed
  * then, and its row was deleted. So the call succeeds. Rows of tried branches are never deleted.
  *

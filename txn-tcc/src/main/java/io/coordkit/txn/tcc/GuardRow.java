@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
@@ -10,11 +11,11 @@ import java.sql.SQLException;
 /**
  * The row of a branch in the guard table. Immutable.
  *
- * @param ours whether the branch belongs to this participant, and not to another one in the same database
+ * @param difference how the row's branch differs from that of the call which has read it
  * @param epoch the highest epoch of a call that was carried out
  * @param seen the number of tries and cancels of this branch; 1 if the current transaction has inserted the row
  */
-record GuardRow(boolean ours, State state, long epoch, String payloadHash, long seen) {
+record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, State state, long epoch, long seen) {
     /** The code of a state in doubt is the code of its operation plus this number. */
     static final int DOUBT = 3;
 
@@ -50,13 +51,23 @@ record GuardRow(boolean ours, State state, long epoch, String payloadHash, long 
         }
     }
 
-    /** @param participant the name of the participant that reads the row */
-    static GuardRow of(ResultSet row, String participant) throws SQLException {
+    /** The columns that {@link #of} reads. */
+    static String columns(GuardLayout layout) {
+        return "home, coordinator, participant, payload_hash, state, epoch, seen" + layout.ifSentName(", sent_name");
+    }
+
+    /** @param participant the own name of the participant that has got the call */
+    static GuardRow of(ResultSet row, GuardLayout layout, BranchCall call, String participant) throws SQLException {
+        BranchIdentity stored = BranchIdentity.of(call.gid(), call.branch())
+                .inLog(row.getString("home"), row.getString("coordinator"))
+                .sentTo(layout.sentName(row))
+                .ownedBy(row.getString("participant"))
+                .withRequest(row.getString("payload_hash"));
         return new GuardRow(
-                row.getString("participant").equals(participant),
+                stored,
+                stored.compare(BranchIdentity.of(call).ownedBy(participant)),
                 State.of(row.getInt("state")),
                 row.getLong("epoch"),
-                row.getString("payload_hash"),
                 row.getLong("seen"));
     }
 
@@ -73,12 +84,14 @@ record GuardRow(boolean ours, State state, long epoch, String payloadHash, long 
     }
 
     /**
-     * Refuses the call if it comes from a replaced coordinator, has another payload than earlier calls, or is about
-     * another participant's branch. Also refuses every call about a branch in doubt.
+     * Checks that the call may act on this row.
+     *
+     * @throws OtherBranchException if the call has another log, participant or payload
+     * @throws RefusedException if the call comes from a replaced coordinator, or if the branch is in doubt
      */
     void admit(BranchCall call) {
-        if (!ours) {
-            throw new RefusedException(Code.PAYLOAD_MISMATCH, call + " is about a branch of another participant");
+        if (difference.isForeign()) {
+            throw new OtherBranchException(call, branch, difference);
         }
         if (call.epoch() < epoch && !isLateRepeat(call)) {
             throw new RefusedException(
@@ -93,9 +106,8 @@ record GuardRow(boolean ours, State state, long epoch, String payloadHash, long 
         // If a gid runs again with another payload, its try is refused, and its coordinator cancels the branch. That
         // cancel has the other payload too, and may come more than once.
         boolean isCancelled = state == State.CANCELLED && call.operation() == Operation.CANCEL;
-        if (!isCancelled && !call.payload().sha256().equals(payloadHash)) {
-            throw new RefusedException(
-                    Code.PAYLOAD_MISMATCH, call + " has another payload than this branch was called with before");
+        if (!isCancelled && difference == BranchIdentity.Difference.REQUEST) {
+            throw new OtherBranchException(call, branch, difference);
         }
     }
 }

@@ -1,12 +1,9 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.CountedRows;
-import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.core.internal.sql.LaterColumns;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,6 +26,7 @@ final class GuardTable {
     static final List<String> KEY = List.of("gid", "branch");
     static final String ONE = " WHERE gid = ? AND branch = ?";
 
+    private final GuardLayout layout;
     private final Table table;
     private final String now;
     private final String participant;
@@ -42,9 +40,10 @@ final class GuardTable {
      * @param ttl how long after a try the participant asks for the outcome of the reservation
      * @param retention how long after its transaction's deadline the row of an ended branch stays at least
      */
-    GuardTable(Dialect dialect, Table table, String participant, Duration ttl, Duration retention) {
-        this.table = table;
-        this.now = dialect.nowMillis();
+    GuardTable(GuardLayout layout, String participant, Duration ttl, Duration retention) {
+        this.layout = layout;
+        this.table = layout.table();
+        this.now = layout.dialect().nowMillis();
         this.participant = participant;
         this.retention = retention;
         String due = "CASE WHEN ? = " + GuardRow.State.TRIED.code + " THEN " + now + " + " + ttl.toMillis() + " END";
@@ -53,27 +52,15 @@ final class GuardTable {
                 KEY,
                 "seen",
                 "INSERT INTO " + table + " (state, epoch, payload, home, coordinator, deadline_ms, due_ms, gid, branch,"
-                        + " participant, payload_hash, inquiries, seen, updated_ms) VALUES (?, ?, ?, ?, ?, ?, " + due
-                        + ", ?, ?, ?, ?, 0, 1, " + now + ")");
+                        + " participant, payload_hash, inquiries, seen, updated_ms" + layout.ifSentName(", sent_name")
+                        + ") VALUES (?, ?, ?, ?, ?, ?, " + due
+                        + ", ?, ?, ?, ?, 0, 1, " + now + layout.ifSentName(", ?") + ")");
         end = "UPDATE " + table + " SET state = ?, epoch = ?, payload = NULL, due_ms = NULL, updated_ms = " + now + ONE
                 + " AND state = " + GuardRow.State.TRIED.code
-                + " AND participant = ? AND payload_hash = ? AND epoch <= ?";
+                + " AND epoch <= ? AND home = ? AND coordinator = ? AND participant = ? AND payload_hash = ?"
+                + layout.ifSentName(" AND sent_name = ?");
         update = "UPDATE " + table + " SET state = ?, epoch = ?, payload = ?, home = ?, coordinator = ?,"
                 + " deadline_ms = ?, due_ms = " + due + ", updated_ms = " + now + ONE;
-    }
-
-    /**
-     * Adds the column for results to a table of an earlier release. Processes of that release can still use the table.
-     *
-     * @throws ConfigurationException if the column cannot be added; the message contains the statement
-     */
-    static void addResultColumn(Statements sql, Table table, String participant) throws SQLException {
-        LaterColumns.add(sql, table, GuardedParticipant.class).ifPresent(missing -> {
-            throw new ConfigurationException(
-                    "Participant '" + participant + "' returns results, but table " + table.shown()
-                            + " has no column for them. It could not be added: " + missing.reason()
-                            + ". Run this statement, then start again: " + missing.statement());
-        });
     }
 
     /** Stores the result of the try that has just inserted the branch's row. */
@@ -100,8 +87,7 @@ final class GuardTable {
      */
     boolean insert(Statements sql, BranchCall call, GuardRow.State state) throws SQLException {
         List<@Nullable Object> arguments = new ArrayList<>(values(call, state));
-        arguments.add(participant);
-        arguments.add(call.payload().sha256());
+        arguments.addAll(fixedValues(call));
         return sql.dialect().insertOrCount(sql, rows, List.of(call.gid(), call.branch()), arguments);
     }
 
@@ -111,14 +97,15 @@ final class GuardTable {
     }
 
     /**
-     * Gives the row that state, if the branch is tried and {@link GuardRow#admit} would admit the call.
+     * Gives the row that state, if the same coordinator has tried the branch with the same values. In all other cases,
+     * {@link GuardRow#admit} must decide.
      *
      * @return whether the row has changed
      */
     boolean endTried(Statements sql, BranchCall call, GuardRow.State state) throws SQLException {
         long epoch = call.epoch();
-        String hash = call.payload().sha256();
-        return sql.update(end, state.code, epoch, call.gid(), call.branch(), participant, hash, epoch) == 1;
+        List<String> origin = List.of(call.origin().home(), call.origin().coordinator());
+        return sql.update(end, state.code, epoch, call.gid(), call.branch(), epoch, origin, fixedValues(call)) == 1;
     }
 
     /**
@@ -127,8 +114,8 @@ final class GuardTable {
      */
     Optional<GuardRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
-                row -> GuardRow.of(row, participant),
-                "SELECT participant, state, epoch, payload_hash, seen FROM " + table + ONE + " FOR UPDATE",
+                row -> GuardRow.of(row, layout, call, participant),
+                "SELECT " + GuardRow.columns(layout) + " FROM " + table + ONE + " FOR UPDATE",
                 call.gid(),
                 call.branch());
     }
@@ -154,6 +141,15 @@ final class GuardTable {
                 : "state = state - " + GuardRow.DOUBT + ", updated_ms = " + now;
         String before = inDoubt ? "" : " AND state > " + GuardRow.DOUBT;
         return sql.update("UPDATE " + table + " SET " + change + ONE + before, call.gid(), call.branch()) == 1;
+    }
+
+    /**
+     * The values that only the insert writes. A repeated try does not add a missing name, because the commit may have
+     * the name of the first try.
+     */
+    private List<String> fixedValues(BranchCall call) {
+        String hash = call.payload().sha256();
+        return layout.hasSentName() ? List.of(participant, hash, call.participant()) : List.of(participant, hash);
     }
 
     /** The arguments of the update, which are also the first ones of the insert. */

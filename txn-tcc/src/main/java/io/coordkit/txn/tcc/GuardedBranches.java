@@ -2,7 +2,6 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.Framework;
 import io.coordkit.internal.PurgePace;
-import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
@@ -41,20 +40,15 @@ final class GuardedBranches implements Branches {
     static <Q, R> Branches open(ParticipantRuntime runtime, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
         Framework framework = steps instanceof Framework.Source given ? given.framework() : Framework.onClassPath();
         framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, TccSteps.class);
-        record Found(Dialect dialect, Table table) {}
-        Found found = runtime.client().start(runtime.schema(), (session, tables) -> {
+        GuardLayout layout = runtime.client().start(runtime.schema(), (session, tables) -> {
             Table table = tables.ensure(session, GuardTable.NAME, GuardedParticipant.class);
-            if (codecs.hasResults()) {
-                GuardTable.addResultColumn(session, table, runtime.name());
-            }
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
-            return new Found(session.dialect(), table);
+            return GuardLayout.complete(session, table, runtime.name(), codecs.hasResults());
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.reserve();
-        ReservationTable reservations = new ReservationTable(found.dialect(), found.table(), runtime.name());
-        GuardTable table =
-                new GuardTable(found.dialect(), found.table(), runtime.name(), runtime.ttl(), runtime.retention());
+        ReservationTable reservations = new ReservationTable(layout, runtime.name());
+        GuardTable table = new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
         PurgePace pace = new PurgePace(runtime.scheduler()::nanoTime);
         GuardedBranches branches = new GuardedBranches(
                 runtime,
@@ -89,6 +83,10 @@ final class GuardedBranches implements Branches {
             return runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
+        } catch (OtherBranchException e) {
+            return e.answer(
+                    call,
+                    () -> runner.lane().call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.makeDue(sql, call)));
         }
     }
 

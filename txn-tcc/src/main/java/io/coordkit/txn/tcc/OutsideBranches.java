@@ -2,7 +2,6 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.Framework;
 import io.coordkit.internal.PurgePace;
-import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
@@ -19,7 +18,6 @@ import io.coordkit.txn.spi.TryReply;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -42,24 +40,21 @@ final class OutsideBranches implements Branches {
     /** Keeps the repeats of a slow call from using up the threads. Correctness does not depend on it. */
     private final BranchTurns sameCalls = BranchTurns.always();
 
-    private record Found(Dialect dialect, Table table) {}
-
     private <Q, R> OutsideBranches(
             ParticipantRuntime runtime,
-            Found found,
+            GuardLayout layout,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
             OutsideGuarantee guarantee) {
         database = runtime.client().lane(Lane.Use.STATEMENTS, Limits.MINUTE);
         reservations = new ReservationTable(
-                found.dialect(),
-                found.table(),
+                layout,
                 runtime.name(),
                 "it is unknown what the outside service has done for this branch, so it refuses all calls. "
                         + OutsideCalls.ADVICE);
         OutsideGuard guard = new OutsideGuard(
-                new GuardTable(found.dialect(), found.table(), runtime.name(), runtime.ttl(), runtime.retention()),
-                new OutsideTable(found.dialect(), found.table(), runtime.name()),
+                new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
+                new OutsideTable(layout, runtime.name()),
                 guarantee);
         calls = new OutsideCalls<>(this::inTurn, guard, steps, codecs);
         hasResults = codecs.hasResults();
@@ -74,12 +69,11 @@ final class OutsideBranches implements Branches {
             public Branches open(ParticipantRuntime runtime) {
                 Framework.onClassPath()
                         .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
-                Found found = runtime.client()
-                        .start(
-                                runtime.schema(),
-                                (sql, tables) -> new Found(
-                                        sql.dialect(), tables.ensure(sql, OutsideTable.NAME, OutsideSteps.class)));
-                OutsideBranches branches = new OutsideBranches(runtime, found, steps, codecs, guarantee);
+                GuardLayout layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
+                    Table table = tables.ensure(sql, OutsideTable.NAME, OutsideSteps.class);
+                    return GuardLayout.complete(sql, table, runtime.name(), codecs.hasResults());
+                });
+                OutsideBranches branches = new OutsideBranches(runtime, layout, steps, codecs, guarantee);
                 branches.database.reserve();
                 branches.sweeper.start();
                 return branches;
@@ -115,6 +109,8 @@ final class OutsideBranches implements Branches {
             };
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
+        } catch (OtherBranchException e) {
+            return e.answer(call, () -> inTurn(call, sql -> reservations.makeDue(sql, call)));
         } catch (TxnException e) {
             throw e;
         } catch (RuntimeException e) { // from a codec
@@ -122,17 +118,17 @@ final class OutsideBranches implements Branches {
         }
     }
 
-    private Optional<OutsideRow> inTurn(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
+    private <T> T inTurn(BranchCall call, Lane.Work<T> work) {
         return reservations
                 .turns()
                 .run(call.gid(), call.branch(), RETRY_TIME, () -> inTransaction(call, work))
                 .orElseThrow(() -> stillRunning(call));
     }
 
-    private Optional<OutsideRow> inTransaction(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
+    private <T> T inTransaction(BranchCall call, Lane.Work<T> work) {
         try {
             return AFTER_CONTENTION.run(attempt -> database.once(sql -> sql.inTransaction(() -> work.run(sql))));
-        } catch (RefusedException e) {
+        } catch (RefusedException | OtherBranchException e) {
             throw e;
         } catch (RuntimeException | SQLException e) {
             String failed = call + " failed in the participant's database: " + e;

@@ -64,7 +64,7 @@ final class OutsideGuard {
             return row;
         }
         row.requireNotCancelled(call);
-        rows.write(sql, call, row.guard().state());
+        rows.write(sql, row.withStoredLog(call), row.guard().state());
         return row.lacksAnswer() ? requireRemembered(sql, call, row, row.tried()) : row;
     }
 
@@ -113,7 +113,7 @@ final class OutsideGuard {
             return Optional.of(row);
         }
         requireFit(call, row);
-        rows.write(sql, call, row.isOpen() && !needsNoCancel(row) ? State.TRIED : end);
+        rows.write(sql, row.withStoredLog(call), row.isOpen() && !needsNoCancel(row) ? State.TRIED : end);
         if (row.isOpen() && row.decision() == State.TRIED) {
             table.storeDecision(sql, call, end);
         }

@@ -7,6 +7,7 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardRow.State;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.Optional;
  * The row of a branch that calls an outside service. All times are by the database's clock. Immutable.
  *
  * @param guard its state is {@code TRIED} from the intent until the service has confirmed or cancelled
- * @param home the name of the log, which is part of the keys
  * @param answer the service's answer to the try; empty while it is unknown
  * @param decision {@code CONFIRMED} or {@code CANCELLED} as soon as that call has begun; before that {@code TRIED}
  * @param tried when the intent was stored
@@ -23,13 +23,7 @@ import java.util.Optional;
  * @param now when the row was read
  */
 record OutsideRow(
-        GuardRow guard,
-        String home,
-        Optional<TryReply> answer,
-        State decision,
-        Instant tried,
-        Instant decided,
-        Instant now) {
+        GuardRow guard, Optional<TryReply> answer, State decision, Instant tried, Instant decided, Instant now) {
 
     boolean isOpen() {
         return guard.state() == State.TRIED;
@@ -65,22 +59,26 @@ record OutsideRow(
         return operation == Operation.TRY || result().isEmpty() ? tried : decided;
     }
 
-    /**
-     * Refuses the call as {@link GuardRow#admit} does, and if it comes from another log. The caller reports a branch
-     * that needs attention.
-     */
+    /** Refuses the call as {@link GuardRow#admit} does. The caller reports a branch that needs attention. */
     void admit(BranchCall call) {
-        if (needsAttention() && guard.ours() && call.epoch() >= guard.epoch()) {
-            return;
+        if (!needsAttention() || guard.difference().isForeign() || call.epoch() < guard.epoch()) {
+            guard.admit(call);
         }
-        guard.admit(call);
-        boolean isCancelled = guard.state() == State.CANCELLED && call.operation() == Operation.CANCEL;
-        if (!isCancelled && !home.equals(call.origin().home())) {
-            throw new RefusedException(
-                    Code.PAYLOAD_MISMATCH,
-                    call + " comes from log '" + call.origin().home() + "', but log '" + home
-                            + "' has used this gid before. Give the transactions of different logs different gids");
-        }
+    }
+
+    /** Returns the call with the name that its log had at the try. That name is part of the keys, so it must stay. */
+    BranchCall withStoredLog(BranchCall call) {
+        TxnOrigin origin =
+                new TxnOrigin(guard.branch().logName(), call.origin().coordinator(), call.epoch(), call.deadline());
+        return new BranchCall(
+                call.gid(),
+                call.branch(),
+                call.participant(),
+                call.operation(),
+                call.attempt(),
+                origin,
+                call.payload(),
+                call.reason());
     }
 
     void requireNotCancelled(BranchCall call) {

@@ -1,6 +1,5 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
@@ -26,21 +25,23 @@ final class OutsideTable {
     private static final int REFUSED = 2;
     private static final int MAX_REFUSAL = 2_000;
 
+    private final GuardLayout layout;
     private final Table table;
     private final String now;
     private final String participant;
 
-    OutsideTable(Dialect dialect, Table table, String participant) {
-        this.table = table;
-        this.now = dialect.nowMillis();
+    OutsideTable(GuardLayout layout, String participant) {
+        this.layout = layout;
+        this.table = layout.table();
+        this.now = layout.dialect().nowMillis();
         this.participant = participant;
     }
 
     /** Reads the branch's row, and locks it until the transaction ends. */
     Optional<OutsideRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
-                this::row,
-                "SELECT participant, state, epoch, payload_hash, seen, home, answer, result, refusal, decision,"
+                row -> row(row, call),
+                "SELECT " + GuardRow.columns(layout) + ", answer, result, refusal, decision,"
                         + " tried_ms, decided_ms, " + now + " AS now_ms FROM " + table + GuardTable.ONE + " FOR UPDATE",
                 call.gid(),
                 call.branch());
@@ -86,11 +87,10 @@ final class OutsideTable {
         sql.update("UPDATE " + table + " SET " + change + GuardTable.ONE, value, call.gid(), call.branch());
     }
 
-    private OutsideRow row(ResultSet row) throws SQLException {
+    private OutsideRow row(ResultSet row, BranchCall call) throws SQLException {
         int decision = row.getInt("decision");
         return new OutsideRow(
-                GuardRow.of(row, participant),
-                row.getString("home"),
+                GuardRow.of(row, layout, call, participant),
                 answer(row),
                 decision == 0 ? State.TRIED : State.of(decision),
                 Instant.ofEpochMilli(row.getLong("tried_ms")),

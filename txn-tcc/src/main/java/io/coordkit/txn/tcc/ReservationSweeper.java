@@ -150,9 +150,10 @@ final class ReservationSweeper {
     }
 
     /** Makes one inquiry. Catches failures such as lock timeouts, so that the other reservations are still checked. */
-    private void inquireAlone(Reservation reservation) {
+    private void inquireAlone(DueReservation due) {
+        Reservation reservation = due.reservation();
         try {
-            inquire(reservation);
+            inquire(due);
         } catch (RuntimeException e) {
             logger.warn(
                     "gid={} branch={}: the inquiry about this reservation failed, next attempt in {} ms: {}",
@@ -189,7 +190,8 @@ final class ReservationSweeper {
                 .orElse(false);
     }
 
-    private void inquire(Reservation reservation) {
+    private void inquire(DueReservation due) {
+        Reservation reservation = due.reservation();
         int attempt = reservation.inquiries() + 1;
         Duration delay = backoff.after(attempt);
         if (!postpone(reservation, delay)) {
@@ -207,16 +209,16 @@ final class ReservationSweeper {
                     delay.toMillis());
             return;
         }
-        home.ask(reservation.inquiry())
-                .whenComplete((reply, failure) -> answered(reservation, attempt, delay, reply, failure));
+        home.ask(due.inquiry()).whenComplete((reply, failure) -> answered(due, attempt, delay, reply, failure));
     }
 
     private void answered(
-            Reservation reservation,
+            DueReservation due,
             int attempt,
             Duration delay,
             @Nullable InquiryReply reply,
             @Nullable Throwable failure) {
+        Reservation reservation = due.reservation();
         if (failure != null && attempt >= FAILURES_BEFORE_WARNING) {
             logger.warn(
                     "gid={} branch={} inquiry {}: {}. The reservation stays until log '{}' answers. Check that its"
@@ -240,8 +242,8 @@ final class ReservationSweeper {
             return;
         }
         BranchCall call = reply instanceof InquiryReply.Cancel cancel
-                ? reservation.ending(Operation.CANCEL, cancel.epoch(), cancel.reason())
-                : reservation.ending(Operation.CONFIRM, ((InquiryReply.Confirm) reply).epoch(), "");
+                ? due.ending(Operation.CANCEL, cancel.epoch(), cancel.reason())
+                : due.ending(Operation.CONFIRM, ((InquiryReply.Confirm) reply).epoch(), "");
         logger.info(
                 "gid={} branch={} inquiry {}: {}, which is carried out now",
                 reservation.gid(),

@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import java.util.List;
 final class ReservationTable {
     private static final String OPEN = "participant = ? AND state = " + GuardRow.State.TRIED.code;
 
+    private final GuardLayout layout;
     private final Table table;
     private final String participant;
     private final String now;
@@ -24,20 +26,20 @@ final class ReservationTable {
     private final BranchTurns turns;
     private final String doubt;
 
-    ReservationTable(Dialect dialect, Table table, String participant) {
+    ReservationTable(GuardLayout layout, String participant) {
         this(
-                dialect,
-                table,
+                layout,
                 participant,
                 "a stored procedure committed in the middle of a step of this branch, so the step may be done in part."
                         + " The branch refuses all calls until an operator has checked it, see \"Statements that"
                         + " commit\" in docs/transactions.md");
     }
 
-    /** @param table has the columns of the guard table */
-    ReservationTable(Dialect dialect, Table table, String participant, String doubt) {
+    ReservationTable(GuardLayout layout, String participant, String doubt) {
+        Dialect dialect = layout.dialect();
+        this.layout = layout;
         this.doubt = doubt;
-        this.table = table;
+        this.table = layout.table();
         this.participant = participant;
         // On H2, each locked row costs the sweep one lock timeout.
         this.free = dialect.skipLocked().isEmpty() ? "" : " FOR UPDATE" + dialect.skipLocked();
@@ -58,16 +60,30 @@ final class ReservationTable {
     /** The open reservations, oldest first. */
     List<Reservation> open(Statements sql, int limit) throws SQLException {
         // Only open reservations have a value in due_ms. It has an index, so the rows of ended branches are not read.
-        return list(sql, " AND due_ms > 0 ORDER BY updated_ms, gid, branch LIMIT ?", limit);
+        return sql.list(
+                ReservationTable::reservation,
+                selectOpen() + " AND due_ms > 0 ORDER BY updated_ms, gid, branch LIMIT ?",
+                participant,
+                limit);
     }
 
     /**
      * Returns the reservations whose outcome must be asked for now. Except on H2, reservations with a locked row are
      * left out, because they could not be ended now.
      */
-    List<Reservation> due(Statements sql, int limit) throws SQLException {
+    List<DueReservation> due(Statements sql, int limit) throws SQLException {
         // Without a lower limit, H2 reads the rows of all ended branches, because NULL comes first in its index.
-        return list(sql, " AND due_ms > 0 AND due_ms <= " + now + " ORDER BY due_ms LIMIT ?" + free, limit);
+        return sql.list(
+                row -> new DueReservation(reservation(row), layout.sentName(row)),
+                selectOpen() + " AND due_ms > 0 AND due_ms <= " + now + " ORDER BY due_ms LIMIT ?" + free,
+                participant,
+                limit);
+    }
+
+    /** Makes the reservation with the call's gid and number due, whichever participant it belongs to. */
+    int makeDue(Statements sql, BranchCall call) throws SQLException {
+        String update = "UPDATE " + table + " SET due_ms = " + now + GuardTable.ONE + " AND due_ms > " + now;
+        return sql.update(update, call.gid(), call.branch());
     }
 
     /** The branches in doubt, each as a text with gid and branch. */
@@ -80,13 +96,9 @@ final class ReservationTable {
                 limit);
     }
 
-    private List<Reservation> list(Statements sql, String which, int limit) throws SQLException {
-        return sql.list(
-                ReservationTable::reservation,
-                "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries FROM "
-                        + table + " WHERE " + OPEN + which,
-                participant,
-                limit);
+    private String selectOpen() {
+        return "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries"
+                + layout.ifSentName(", sent_name") + " FROM " + table + " WHERE " + OPEN;
     }
 
     /**

@@ -15,12 +15,18 @@ import io.coordkit.txn.coordinator.Enlistment;
 import io.coordkit.txn.coordinator.Terms;
 import io.coordkit.txn.core.internal.OpenRun;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets the body of a transaction add branches, and ends the run after the body. Not thread-safe. */
+/**
+ * Lets the body of a transaction add branches, and ends the run after the body. Thread-safe: the threads of a body take
+ * turns, and a {@link #call} keeps its turn until it has its result.
+ */
 @SuppressWarnings("deprecation")
 final class TccEnlistment implements TccTransaction {
     private static final Logger log = LoggerFactory.getLogger(TccCoordinator.class);
@@ -29,8 +35,11 @@ final class TccEnlistment implements TccTransaction {
     private final Coordinator coordinator;
     private final Terms terms;
 
+    /** Fair, so that a call that already waits is not overtaken by the end of the body. */
+    private final ReentrantLock turn = new ReentrantLock(true);
+
     /** Null until the first {@link #call}. */
-    private @Nullable OpenRun run;
+    private volatile @Nullable OpenRun run;
 
     /** The exception of the first {@link #call} that has failed. */
     private @Nullable RuntimeException failedCall;
@@ -48,23 +57,43 @@ final class TccEnlistment implements TccTransaction {
 
     @Override
     public String enlist(String participant, byte[] payload) {
-        return branches.enlist(participant, payload);
+        return inTurn(() -> branches.enlist(participant, payload));
     }
 
     @Override
-    @SuppressWarnings("NullAway") // without a codec, R is Void
     public <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
+        return inTurn(() -> {
+            var unusedNumber = branches.next(); // refuses a call after the body, which must not fail the run
+            return tryNow(participant, request);
+        });
+    }
+
+    private <T> T inTurn(Supplier<T> action) {
+        turn.lock();
+        try {
+            return action.get();
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    @SuppressWarnings("NullAway") // without a codec, R is Void
+    private <Q, R> R tryNow(ParticipantType<Q, R> participant, Q request) {
         if (failedCall != null) {
             throw failedCall;
         }
         try {
             branches.requireWhole();
-            enlist(participant, request);
+            byte[] bytes = participant.request().write(request);
+            branches.enlist(participant.name(), bytes);
             if (run == null) {
                 run = coordinator.open(gid(), terms, branches.branches().size());
             }
             Optional<Codec<R>> codec = participant.result();
-            Optional<Payload> result = run.call(branches.branches(), codec.isPresent());
+            Optional<Payload> result = run.call(
+                    branches.branches(),
+                    codec.isPresent(),
+                    earlier -> isWrittenAs(participant.request(), earlier, bytes));
             return codec.isEmpty() ? null : read(participant.name(), codec.get(), result.orElseThrow(), run);
         } catch (RuntimeException e) {
             failedCall = e;
@@ -72,6 +101,15 @@ final class TccEnlistment implements TccTransaction {
         } catch (Throwable e) { // a codec can throw an Error, or a checked exception of another JVM language
             failedCall = new TxnException("This run of transaction '" + gid() + "' cannot commit: a call failed", e);
             throw e;
+        }
+    }
+
+    /** Whether today's codec writes these bytes for an earlier request. */
+    private static <Q> boolean isWrittenAs(Codec<Q> codec, Payload earlier, byte[] bytes) {
+        try {
+            return Arrays.equals(codec.write(codec.read(earlier.toByteArray())), bytes);
+        } catch (IOException | RuntimeException unreadable) {
+            return false;
         }
     }
 
@@ -88,11 +126,20 @@ final class TccEnlistment implements TccTransaction {
 
     /** Notes that the body of a transaction which had joined this one has failed. */
     void fail(String joined, Throwable cause) {
-        branches.fail(joined, cause);
+        turn.lock();
+        try {
+            branches.fail(joined, cause);
+        } finally {
+            turn.unlock();
+        }
     }
 
-    /** Throws the failure of a call or of a joined transaction, which the body has caught. */
-    void requireWhole() {
+    /**
+     * Waits for calls on other threads, and accepts no more branches. Then throws the failure of a call or of a joined
+     * transaction, which the body has not passed on.
+     */
+    void endBody() {
+        var unusedBranches = inTurn(branches::end);
         if (failedCall != null) {
             throw failedCall;
         }
@@ -116,11 +163,12 @@ final class TccEnlistment implements TccTransaction {
      * @return the outcome for the caller; empty if the caller gets the failure itself
      */
     <T> Optional<Outcome<T>> abort(Throwable failure) throws InterruptedException {
-        var all = branches.end();
+        proposeAbort(); // so that calls on other threads end at once
+        var all = inTurn(branches::end);
         if (run == null) {
             return Optional.empty();
         }
-        run.abort(AbortCause.of(AbortCode.OTHER), "the body of the transaction failed");
+        proposeAbort(); // another thread may have begun the run meanwhile
         Outcome<Boolean> outcome = run.end(all, false, null);
         if (failure instanceof Error) {
             return Optional.empty();
@@ -144,5 +192,11 @@ final class TccEnlistment implements TccTransaction {
                         "An earlier run has committed transaction '" + gid()
                                 + "'. This run failed, so it has no value: " + failure.getMessage(),
                         failure)));
+    }
+
+    private void proposeAbort() {
+        if (run != null) {
+            run.abort(AbortCause.of(AbortCode.OTHER), "the body of the transaction failed");
+        }
     }
 }

@@ -87,7 +87,7 @@ final class TccRun implements TccCall {
         current.set(transaction);
         try {
             T value = body.run(transaction);
-            transaction.requireWhole();
+            transaction.endBody();
             return value;
         } finally {
             current.remove();

@@ -1,6 +1,7 @@
 -- Coordkit TCC guard, format 2, for H2 2.x. This table is in the participant's own database.
 -- Times are milliseconds since 1970 UTC by the clock of this database. Only deadline_ms is by the clock of the log.
 -- participant: the participant that owns the branch.
+-- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 tried, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but in doubt: a stored procedure has committed in
 -- the middle of the operation, so it may be done in part.
 -- seen: the number of tries and cancels, including repeated ones.
@@ -23,6 +24,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_guard (
   seen         BIGINT      NOT NULL,
   updated_ms   BIGINT      NOT NULL,
   result       BLOB,
+  sent_name    VARCHAR(64),
   PRIMARY KEY (gid, branch)
 );
 CREATE INDEX IF NOT EXISTS ix_coordkit_tcc_guard_due ON coordkit_tcc_guard (due_ms);

@@ -3,6 +3,7 @@
 -- Times are milliseconds since 1970 UTC by the clock of this database. Only deadline_ms is by the clock of the log.
 -- Texts have a binary collation, because Order-1 and order-1 are two different transactions.
 -- participant: the participant that owns the branch.
+-- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 tried, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but in doubt: a stored procedure has committed in
 -- the middle of the operation, so it may be done in part.
 -- seen: the number of tries and cancels, including repeated ones.
@@ -25,6 +26,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_guard (
   seen         BIGINT      NOT NULL,
   updated_ms   BIGINT      NOT NULL,
   result       MEDIUMBLOB,
+  sent_name    VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin,
   PRIMARY KEY (gid, branch),
   KEY ix_coordkit_tcc_guard_due (due_ms),
   KEY ix_coordkit_tcc_guard_updated (updated_ms)

@@ -1,6 +1,7 @@
 -- Coordkit outside calls, format 1, for H2 2.x. This table is in the participant's own database.
 -- Times are milliseconds since 1970 UTC by the clock of this database. Only deadline_ms is by the clock of the log.
 -- participant: the participant that owns the branch.
+-- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 open, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but the branch needs an operator.
 -- seen: the number of tries and cancels, including repeated ones.
 -- home: the name of the log. tried_ms: when the intent was stored; NULL if a cancel came first.
@@ -29,6 +30,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_outside (
   decision     SMALLINT,
   tried_ms     BIGINT,
   decided_ms   BIGINT,
+  sent_name    VARCHAR(64),
   PRIMARY KEY (gid, branch)
 );
 CREATE INDEX IF NOT EXISTS ix_coordkit_tcc_outside_due ON coordkit_tcc_outside (due_ms);

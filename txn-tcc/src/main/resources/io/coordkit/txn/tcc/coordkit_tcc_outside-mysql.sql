@@ -3,6 +3,7 @@
 -- Times are milliseconds since 1970 UTC by the clock of this database. Only deadline_ms is by the clock of the log.
 -- Texts have a binary collation, because Order-1 and order-1 are two different transactions.
 -- participant: the participant that owns the branch.
+-- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 open, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but the branch needs an operator.
 -- seen: the number of tries and cancels, including repeated ones.
 -- home: the name of the log. tried_ms: when the intent was stored; NULL if a cancel came first.
@@ -31,6 +32,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_outside (
   decision     SMALLINT,
   tried_ms     BIGINT,
   decided_ms   BIGINT,
+  sent_name    VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin,
   PRIMARY KEY (gid, branch),
   KEY ix_coordkit_tcc_outside_due (due_ms),
   KEY ix_coordkit_tcc_outside_updated (updated_ms)

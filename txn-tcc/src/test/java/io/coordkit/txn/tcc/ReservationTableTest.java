@@ -22,9 +22,9 @@ class ReservationTableTest {
                     + " 'first/1', 0, NULL, 0, 1, x, NULL FROM SYSTEM_RANGE(1, 1000)");
             handle.execute("UPDATE coordkit_tcc_guard SET state = 1, due_ms = 5 WHERE gid = 'gid-7'");
             handle.execute("SET QUERY_STATISTICS TRUE");
-            ReservationTable table = new ReservationTable(sql.dialect(), guard, "stock");
+            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true), "stock");
             assertThat(table.open(sql, 10)).extracting(Reservation::gid).containsExactly("gid-7");
-            assertThat(table.due(sql, 10)).extracting(Reservation::gid).containsExactly("gid-7");
+            assertThat(table.due(sql, 10)).extracting(due -> due.reservation().gid()).containsExactly("gid-7");
             List<String> queries = sql.list(
                     row -> row.getString(1),
                     "SELECT SQL_STATEMENT FROM INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE 'SELECT gid%'");

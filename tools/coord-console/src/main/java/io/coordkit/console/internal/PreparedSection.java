@@ -121,14 +121,19 @@ public final class PreparedSection implements Section {
         if (!entry.unreadable().isEmpty()) {
             return new Verdict("unreadable", "See: " + TxnCommands.show(entry.gid()), true);
         }
-        boolean commit = entry.status().state().isCommit()
-                && entry.branches().stream().anyMatch(each -> each.id().equals(branch.branch()));
-        String says = commit ? "commit" : "roll back";
+        Optional<TxnEntry.Branch> committed = entry.branches().stream()
+                .filter(each -> entry.status().state().isCommit() && each.id().equals(branch.branch()))
+                .findFirst();
+        // Another run may have prepared the same number at another participant, whose name only that one can read.
+        String then = committed
+                .map(each -> ". It commits the branch, if it belongs to '" + each.participant() + "'")
+                .orElse(". It rolls the branch back");
+        String says = committed.isPresent() ? "commit" : "roll back";
         return entry.isMarked()
                 ? new Verdict(says, TxnViews.advice(entry), true)
                 : new Verdict(
                         says,
-                        START + (commit ? ". It commits the branch" : ". It rolls the branch back"),
+                        START + then,
                         isOverdue || entry.status().decided().plus(OVERDUE).isBefore(now));
     }
 

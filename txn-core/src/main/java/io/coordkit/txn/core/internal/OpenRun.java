@@ -7,9 +7,13 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.TxnBranch;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A run of a transaction whose body still runs, and tries branches one by one. It must be ended. Not thread-safe. */
+/**
+ * A run of a transaction whose body still runs, and tries branches one by one. It must be ended. Only {@link #abort} is
+ * thread-safe.
+ */
 public interface OpenRun {
 
     /**
@@ -17,10 +21,11 @@ public interface OpenRun {
      *
      * @param branches all branches so far. The last one is tried
      * @param withResult whether the participant must return a result
+     * @param isSameRequest whether other bytes, which an earlier run has committed, stand for the request of this call
      * @return the result, if one was asked for
      * @throws io.coordkit.txn.TryFailedException if there is no yes. The run then proposes an abort at its end
      */
-    Optional<Payload> call(List<TxnBranch> branches, boolean withResult);
+    Optional<Payload> call(List<TxnBranch> branches, boolean withResult, Predicate<Payload> isSameRequest);
 
     /** Makes the run propose an abort at its end. If there is an earlier cause, that one stays. */
     void abort(AbortCause cause, String reason);

@@ -3,9 +3,9 @@ package io.coordkit.txn.core.internal;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.ParticipantBusyException;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
@@ -38,7 +38,7 @@ public final class TryLocks implements AutoCloseable {
     /** A repeated try shares the answer of the running one. Otherwise it would wait for that one's locks. */
     private final ConcurrentMap<SameTry, CompletableFuture<TryReply>> running = new ConcurrentHashMap<>();
 
-    private record SameTry(String gid, String branch, Operation operation, TxnOrigin origin, Payload payload) {}
+    private record SameTry(BranchIdentity branch, Operation operation, TxnOrigin origin) {}
 
     /** Starts a try on the participant's own threads. */
     @FunctionalInterface
@@ -60,7 +60,7 @@ public final class TryLocks implements AutoCloseable {
 
     /** Runs the try under its locks. Cancelling the result neither stops the try nor releases the locks early. */
     public CompletableFuture<TryReply> around(BranchCall call, LockedTry step) {
-        SameTry key = new SameTry(call.gid(), call.branch(), call.operation(), call.origin(), call.payload());
+        SameTry key = new SameTry(BranchIdentity.of(call), call.operation(), call.origin());
         CompletableFuture<TryReply> reply = new CompletableFuture<>();
         CompletableFuture<TryReply> earlier = running.putIfAbsent(key, reply);
         if (earlier != null) {

@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal.files;
 
-import io.coordkit.txn.core.internal.CoordinatorId;
+import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.spi.CoordinatorLease;
 import java.time.Duration;
 import java.time.Instant;

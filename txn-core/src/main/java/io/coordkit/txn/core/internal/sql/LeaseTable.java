@@ -5,7 +5,7 @@ import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.core.internal.Claim;
-import io.coordkit.txn.core.internal.CoordinatorId;
+import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;

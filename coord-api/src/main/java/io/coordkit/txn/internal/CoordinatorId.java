@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal;
+package io.coordkit.txn.internal;
 
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,0 +1,46 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TryReply;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A call has met the row of another branch with the same gid and number. Its local transaction must roll back. */
+final class OtherBranchException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+
+    private final transient BranchReply.Refused refusal;
+    private final boolean isForeign;
+
+    OtherBranchException(BranchCall call, BranchIdentity found, BranchIdentity.Difference difference) {
+        this.refusal = found.refuse(call, difference);
+        this.isForeign = difference.isForeign();
+    }
+
+    @Override
+    public String getMessage() {
+        return refusal.reason();
+    }
+
+    /**
+     * Returns the answer to the call. If the row belongs to another log or participant, a cancel succeeds: the row has
+     * refused its try, and also refuses a late one. Only the row's own log can say how the row ends.
+     *
+     * @param makeDue lets the row's participant ask that log without waiting for the TTL
+     */
+    TryReply answer(BranchCall call, Runnable makeDue) {
+        if (call.operation() != Operation.CANCEL) {
+            return TryReply.of(refusal);
+        }
+        makeDue.run();
+        if (!isForeign) {
+            return TryReply.of(refusal);
+        }
+        log.warn("{}. This cancel has no effect. The other branch ends as its own log says", refusal.reason());
+        return TryReply.of(new BranchReply.Done());
+    }
+}
