@@ -81,6 +81,10 @@ export class Participant {
     const hash = sha256(call.payload).toString('hex');
     return this.#options.store.transaction(async (tx) => {
       const old = await tx.lock(GUARD, key);
+      if (old && call.operation === 'cancel' && isForeign(old, call)) {
+        tx.put(GUARD, key, { ...old, due: true }); // Only its own log can say how that branch ends.
+        return {};
+      }
       if (old) checkSameBranch(old, call, hash);
       if (old && isOlder(call, old)) return old; // A repeated try of a confirmed branch.
       const { gid, branch, participant, epoch, home, coordinator, deadline } = call;
@@ -127,7 +131,8 @@ export class Participant {
   /** Ends the reservations whose coordinator stays silent. Runs as long as the process. */
   async recover() {
     const { name, store, askAfterMillis, scanEveryMillis } = this.#options;
-    const isDue = (row) => row.state === 'tried' && row.participant === name && Date.now() - row.time >= askAfterMillis;
+    const isDue = (row) =>
+      row.state === 'tried' && row.participant === name && (row.due || Date.now() - row.time >= askAfterMillis);
     let schedule = new Map();
     for (;;) {
       try {
@@ -164,8 +169,14 @@ function isOlder(call, row) {
   return BigInt(call.epoch) < BigInt(row.epoch);
 }
 
+/** Whether the row belongs to another participant or log. The names of logs count only if a mark is missing. */
+function isForeign(row, call) {
+  const [rowMark, callMark] = [row, call].map(({ coordinator }) => /\/\d+#([0-9a-z]+)$/.exec(coordinator)?.[1]);
+  return row.participant !== call.participant || (rowMark && callMark ? rowMark !== callMark : row.home !== call.home);
+}
+
 function checkSameBranch(row, call, hash) {
-  if (row.participant !== call.participant) throw refusal('PAYLOAD_MISMATCH', 'The branch belongs to another participant.');
+  if (isForeign(row, call)) throw refusal('PAYLOAD_MISMATCH', 'The branch belongs to another log or participant.');
   const runsAgain = call.operation === 'try' && row.state === 'confirmed';
   if (isOlder(call, row) && !runsAgain) throw refusal('STALE_EPOCH', `A call with epoch ${row.epoch} came before.`);
   if (row.hash !== hash && !(call.operation === 'cancel' && row.state === 'cancelled')) {
@@ -184,6 +195,8 @@ async function ask(log, row) {
     headers: {
       authorization: `Bearer ${log.secret}`,
       ...headersOf(inquiry, ['format', 'operation', 'gid', 'branch', 'home', 'coordinator', 'epoch', 'deadline']),
+      'coordkit-participant': row.participant,
+      'coordkit-payload-hash': row.hash,
     },
   });
   await response.body?.cancel(); // The body is only the reason of a cancel.

@@ -5,8 +5,10 @@ import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.txn.UnreliableLog.Fate;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
@@ -19,10 +21,13 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.TxnLog;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -173,5 +178,47 @@ public abstract class CallContract extends CoordinatorFixture {
 
         assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
         assertThat(one.deliveries(gid, TRY)).isZero();
+    }
+
+    @Test
+    final void T83_callsFromSeveralThreadsGetTheirOwnResults() throws Exception {
+        TxnLog log = log();
+        List<String> requests =
+                IntStream.range(0, 64).mapToObj(i -> "line " + i).toList();
+
+        Outcome<String> outcome = run(coordinator(log), tx -> {
+            List<Callable<String>> calls = requests.stream()
+                    .<Callable<String>>map(request -> () -> tx.call(ONE, request))
+                    .toList();
+            List<String> results = assertDoesNotThrow(() -> Crowd.run(calls));
+            assertThat(results)
+                    .map(result -> result.substring(0, result.indexOf('/')))
+                    .isEqualTo(requests);
+            return "all";
+        });
+
+        assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+        awaitState(log, TxnState.COMMITTED);
+        assertEffects(one, requests.size(), requests.size(), 0);
+    }
+
+    @Test
+    final void T84_aRunOnAnotherPathHasNoEffect_andNoValue() throws Exception {
+        TxnLog log = log();
+        Tcc tcc = coordinator(log);
+
+        Outcome<String> overtaken = run(tcc, tx -> {
+            String byCard = bothCalls(tx);
+            assertDoesNotThrow(() -> Crowd.alone(() ->
+                    run(tcc, again -> again.call(ONE, again.call(ONE, "order"))).orElseThrow()));
+            return byCard;
+        });
+
+        assertThat(overtaken).isInstanceOf(Outcome.Unknown.class);
+        assertThat(run(tcc, tx -> tx.call(ONE, "another order"))).isInstanceOf(Outcome.Unknown.class);
+        awaitState(log, TxnState.COMMITTED);
+        await("the other path is cancelled", () -> two.effects(gid, CANCEL) == 1);
+        assertEffects(one, 2, 2, 0);
+        assertThat(one.deliveries(gid, CANCEL)).isZero();
     }
 }

@@ -10,12 +10,15 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,11 +60,32 @@ public abstract class CoordinatorContract extends RunOnceRules {
         assertThat(log.status(gone).orElseThrow().state()).isEqualTo(TxnState.ABORTED);
     }
 
+    @Test
+    final void T82_anInquiryAboutOtherWorkWithTheSameId_isToldToCancel() throws Exception {
+        Tcc tcc = coordinator(log());
+        CompletableFuture<BranchCall> tried = new CompletableFuture<>();
+        two.script(call -> {
+            tried.complete(call);
+            return Optional.empty();
+        });
+        assertThat(run(tcc)).isInstanceOf(Outcome.Committed.class);
+        Inquiry inquiry = new Inquiry(gid, tried.get().branch(), tried.get().origin());
+        String hash = tried.get().payload().sha256();
+
+        assertThat(List.of(inquiry.about("two", hash), inquiry.about("two", ""), inquiry.about("", hash)))
+                .map(same -> ask(tcc, same))
+                .hasOnlyElementsOfType(InquiryReply.Confirm.class);
+        assertThat(List.of(inquiry.about("one", hash), inquiry.about("two", "0".repeat(hash.length()))))
+                .map(other -> ask(tcc, other))
+                .hasOnlyElementsOfType(InquiryReply.Cancel.class);
+    }
+
     private static InquiryReply ask(Tcc tcc, String id, String branch, TxnOrigin origin) {
-        return tcc.inquiries()
-                .ask(new Inquiry(id, branch, origin))
-                .toCompletableFuture()
-                .join();
+        return ask(tcc, new Inquiry(id, branch, origin));
+    }
+
+    private static InquiryReply ask(Tcc tcc, Inquiry inquiry) {
+        return tcc.inquiries().ask(inquiry).toCompletableFuture().join();
     }
 
     @Test

@@ -179,4 +179,23 @@ abstract class GuardRules extends ParticipantFixture {
                     .isLessThanOrEqualTo(1);
         }
     }
+
+    @Test
+    final void T80_theBranchOfAnotherLogIsLeftAlone() throws Exception {
+        assertThat(callFrom("home", "shop/1#aaaa", 1, TRY)).isEqualTo(done());
+        assertForeign();
+        assertRefused(callFrom("other", "without-mark/1", 1, CONFIRM), PAYLOAD_MISMATCH);
+        assertEffects("1", 1, 0, 0);
+
+        assertThat(callFrom("renamed", "successor/2#aaaa", 2, CONFIRM)).isEqualTo(done());
+        assertForeign();
+        assertEffects("1", 1, 1, 0);
+    }
+
+    private void assertForeign() throws Exception {
+        assertRefused(callFrom("home", "shop/1#bbbb", 1, TRY), PAYLOAD_MISMATCH);
+        assertRefused(callFrom("home", "shop/1#bbbb", 9, CONFIRM), PAYLOAD_MISMATCH);
+        assertThat(callFrom("home", "shop/1#bbbb", 9, CANCEL)).isEqualTo(done());
+        assertThat(callFrom("home", "shop/1#bbbb", 1, CANCEL)).isEqualTo(done());
+    }
 }

@@ -93,6 +93,16 @@ public abstract class ParticipantContract extends ResultRules {
     }
 
     @Test
+    final void T81_anInquiryNamesTheParticipantAndThePayload() throws Exception {
+        call(gid, "asked", TRY, 1, "payload");
+        await("the participant has asked", () -> inquiries("asked") > 0);
+
+        assertThat(inquiries.element().participant()).isEqualTo("participant");
+        assertThat(inquiries.element().payloadHash())
+                .isEqualTo("239f59ed55e737c77147cf55ad0c1b030b6d7ee748a7426952f9b852d5a935e5");
+    }
+
+    @Test
     final void T34_completedBranchesAreNotAskedAbout() throws Exception {
         List<String> ended = List.of("confirmed", "cancelled", "never-tried");
         call(gid, "confirmed", TRY, 1, "payload");

@@ -161,11 +161,22 @@ abstract class ParticipantFixture {
      * slow machine, a paused thread can keep rows locked for so long.
      */
     BranchReply call(String id, String branch, Operation operation, long epoch, String payload) throws Exception {
-        return deliver(BranchEndpoint::call, id, branch, operation, epoch, payload);
+        TxnOrigin from = new TxnOrigin("home", "coordinator/1", epoch, deadline);
+        return deliver(BranchEndpoint::call, id, branch, operation, from, payload);
+    }
+
+    BranchReply callFrom(String home, String coordinator, long epoch, Operation operation) throws Exception {
+        return deliver(
+                BranchEndpoint::call,
+                gid,
+                "1",
+                operation,
+                new TxnOrigin(home, coordinator, epoch, deadline),
+                "payload");
     }
 
     TryReply tryForResult(String branch, String payload) throws Exception {
-        return deliver(BranchEndpoint::tryForResult, gid, branch, TRY, 1, payload);
+        return deliver(BranchEndpoint::tryForResult, gid, branch, TRY, origin, payload);
     }
 
     private <T> T deliver(
@@ -173,12 +184,11 @@ abstract class ParticipantFixture {
             String id,
             String branch,
             Operation operation,
-            long epoch,
+            TxnOrigin from,
             String payload)
             throws Exception {
         Payload bytes = Payload.of(payload.getBytes(StandardCharsets.UTF_8));
-        TxnOrigin origin = new TxnOrigin("home", "coordinator/1", epoch, deadline);
-        BranchCall call = new BranchCall(id, branch, "participant", operation, 1, origin, bytes, "why");
+        BranchCall call = new BranchCall(id, branch, "participant", operation, 1, from, bytes, "why");
         long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             long began = System.nanoTime();

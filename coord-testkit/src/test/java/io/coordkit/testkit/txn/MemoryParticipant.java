@@ -3,6 +3,7 @@ package io.coordkit.testkit.txn;
 import io.coordkit.testkit.txn.ParticipantContract.EarlyCommit;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -80,8 +81,10 @@ final class MemoryParticipant implements BranchEndpoint {
             Operation last = last(call);
             if (last == Operation.TRY || fault == GuardFault.T34_ASKS_ABOUT_WHAT_IS_ENDED) {
                 inquireLater(call);
+                String name = fault == GuardFault.T81_ASKS_WITH_ITS_OWN_NAME ? "own" : call.participant();
                 inquiries
-                        .ask(new Inquiry(call.gid(), call.branch(), told(call.origin())))
+                        .ask(new Inquiry(call.gid(), call.branch(), told(call.origin()))
+                                .about(name, call.payload().sha256()))
                         .whenComplete((reply, failure) -> told(call, reply, failure));
             }
         });
@@ -181,6 +184,14 @@ final class MemoryParticipant implements BranchEndpoint {
     private synchronized BranchReply answer(BranchCall call) {
         String key = key(call.gid(), call.branch());
         Row row = rows.get(key);
+        boolean isForeign = row != null
+                && BranchIdentity.of(row.call())
+                        .compare(BranchIdentity.of(call))
+                        .isForeign();
+        if (isForeign && fault != GuardFault.T80_IGNORES_THE_LOG) {
+            boolean ends = call.operation() == Operation.CANCEL && fault != GuardFault.T80_REFUSES_THE_FOREIGN_CANCEL;
+            return ends ? new BranchReply.Done() : refused(Code.PAYLOAD_MISMATCH, call);
+        }
         if (row != null && call.epoch() < row.epoch() && fault != GuardFault.T26_IGNORES_THE_EPOCH) {
             boolean repeat = row.last() == Operation.CONFIRM
                     && call.operation() == Operation.TRY

@@ -10,6 +10,7 @@ import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -45,7 +46,9 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         T78_CANCELS_WHAT_IS_COMMITTED,
         T78_SAYS_ABORTED_FOR_A_COMMITTED_GID,
         T78_RETURNS_THE_RESULT_OF_A_CANCELLED_BRANCH,
-        T79_TRIES_BEFORE_IT_REFUSES
+        T79_TRIES_BEFORE_IT_REFUSES,
+        T83_GIVES_OTHER_THREADS_THE_FIRST_RESULT,
+        T84_COMPARES_ONLY_BRANCH_IDS
     }
 
     @Override
@@ -59,6 +62,7 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
                 new TxnOrigin("default", "toy/1", 1, log.now().plusSeconds(600));
         private final List<TxnBranch> enlisted = new ArrayList<>();
         private final List<TxnBranch> tried = new ArrayList<>();
+        private final Thread caller = Thread.currentThread();
         private int branches;
         private @Nullable RuntimeException failure;
 
@@ -79,7 +83,7 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         }
 
         @Override
-        public <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
+        public synchronized <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
             enlist(participant, request);
             try {
                 return participant.result().orElseThrow().read(tryNow(enlisted.remove(enlisted.size() - 1)));
@@ -93,7 +97,9 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
             if (fault == Fault.T79_TRIES_BEFORE_IT_REFUSES) {
                 tell(branch, Operation.TRY);
             }
-            BranchCall call = to(branch, Operation.TRY);
+            boolean swaps =
+                    fault == Fault.T83_GIVES_OTHER_THREADS_THE_FIRST_RESULT && !caller.equals(Thread.currentThread());
+            BranchCall call = to(swaps ? tried.get(0) : branch, Operation.TRY);
             TryReply answer = endpoint(branch)
                     .tryForResult(call)
                     .exceptionallyCompose(lost -> endpoint(branch).tryForResult(call))
@@ -119,13 +125,19 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
                     enlisted.forEach(branch -> tell(branch, Operation.TRY));
                 }
                 tried.addAll(enlisted);
-                boolean whole = decide(Decision.COMMIT).branches().containsAll(tried);
-                return whole || fault == Fault.T78_RETURNS_THE_RESULT_OF_A_CANCELLED_BRANCH
+                TxnRecord standing = decide(Decision.COMMIT);
+                return tried.stream().allMatch(branch -> counts(standing, branch))
                         ? new Outcome.Committed<>(gid, value)
                         : new Outcome.Unknown<>(gid, new TxnException("another run has committed", null));
             } catch (RuntimeException e) {
                 return abort(e);
             }
+        }
+
+        private boolean counts(TxnRecord standing, TxnBranch branch) {
+            return standing.includes(branch.id())
+                    ? standing.branches().contains(branch) || fault == Fault.T84_COMPARES_ONLY_BRANCH_IDS
+                    : fault == Fault.T78_RETURNS_THE_RESULT_OF_A_CANCELLED_BRANCH;
         }
 
         private <T> Outcome<T> abort(RuntimeException cause) {
@@ -159,7 +171,10 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
                     log.decide(new TxnProposal(gid, decision, origin.deadline(), origin.coordinator(), tried));
             tried.forEach(branch -> tell(
                     branch,
-                    standing.state().isCommit() && standing.branches().contains(branch)
+                    standing.state().isCommit()
+                                    && !BranchIdentity.of(gid, branch)
+                                            .compareWithDecided(standing)
+                                            .isForeign()
                             ? Operation.CONFIRM
                             : Operation.CANCEL));
             log.finish(List.of(gid));

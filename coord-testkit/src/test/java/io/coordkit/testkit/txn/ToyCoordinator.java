@@ -587,10 +587,13 @@ final class ToyCoordinator implements Tcc {
         if (standing.isEmpty()) {
             return new InquiryReply.Undecided();
         }
-        boolean confirms = standing.get().state().isCommit() && fault == T57_CONFIRMS_EVERY_BRANCH;
-        return confirms
-                ? new InquiryReply.Confirm(standing.get().epoch())
-                : InquiryReply.of(standing.get(), inquiry.branch());
+        if (fault == CoordinatorFault.T82_COMPARES_ONLY_THE_BRANCH_ID) {
+            return InquiryReply.of(standing.get(), inquiry.branch());
+        }
+        boolean confirms = standing.get().state().isCommit()
+                && !standing.get().includes(inquiry.branch())
+                && fault == T57_CONFIRMS_EVERY_BRANCH;
+        return confirms ? new InquiryReply.Confirm(standing.get().epoch()) : InquiryReply.to(inquiry, standing.get());
     }
 
     @Override

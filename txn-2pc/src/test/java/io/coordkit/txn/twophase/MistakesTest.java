@@ -254,6 +254,18 @@ class MistakesTest {
                     "X48",
                     in("twophase.InDoubtScan", takesArguments(0).and(named("waiting")), nothing(List.class))),
             mistake(
+                    "takes branches after the body",
+                    "X58",
+                    in("twophase.XaTransaction", named("requireInBody"), StubMethod.INSTANCE)),
+            mistake(
+                    "takes every branch for its own",
+                    "X59",
+                    in("twophase.ParticipantCodes", named("refusal"), empty())),
+            mistake(
+                    "asks without a name",
+                    "X60",
+                    in("twophase.ParticipantInDoubt", named("sentName"), FixedValue.value(""))),
+            mistake(
                     "takes any payload for the branch's",
                     "X46",
                     in("twophase.XaGuard", named("hadAnotherPayload"), FixedValue.value(false))));

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.Deadlock;
@@ -42,7 +44,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -71,8 +75,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Two-phase commit on two databases of one kind: the rules X1 to X19, X44, X45, X49, X51, X52, X54 and X55 of
- * docs/contributors/contract.md.
+ * Two-phase commit on two databases of one kind: the rules X1 to X19, X44, X45, X49, X51, X52, X54, X55, X57 and
+ * X58 of docs/contributors/contract.md.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
@@ -1530,5 +1534,52 @@ abstract class TwoPhaseContract {
         } catch (IllegalArgumentException e) {
             assertThat(fails).isTrue();
         }
+    }
+
+    @Test
+    void X58_branchesFromSeveralThreads_areDecidedTogether() throws Exception {
+        TwoPhase twoPhase = TwoPhaseCoordinator.builder()
+                .log(log)
+                .lease(LEASE)
+                .database(asSeen(orders))
+                .database(asSeen(stock))
+                .participant("remote", call -> CompletableFuture.completedStage(new BranchReply.Done()))
+                .onePhase()
+                .open();
+        opened.add(0, twoPhase);
+
+        twoPhase.begin(gid)
+                .timeout(PATIENCE)
+                .awaitPhase2(PATIENCE)
+                .run(tx -> {
+                    List<Callable<Object>> threads = new ArrayList<>();
+                    for (int i = 0; i < 4; i++) {
+                        threads.addAll(List.of(
+                                () -> tx.connection("orders"),
+                                () -> tx.connection("stock"),
+                                () -> tx.enlist("remote", new byte[0])));
+                    }
+                    assertThat(Set.copyOf(assertDoesNotThrow(() -> Crowd.run(threads))))
+                            .as("two connections and four ids")
+                            .hasSize(6);
+                    execute(tx.connection("orders"), "INSERT INTO item VALUES ('order')");
+                    execute(tx.connection("stock"), "INSERT INTO item VALUES ('piece')");
+                    return "done";
+                })
+                .orElseThrow();
+
+        assertThat(log.find(gid).orElseThrow().branches())
+                .extracting(branch -> branch.id().charAt(0))
+                .containsExactly('1', '2', '3', '4', '5', '6');
+        assertThat(List.of(items(orders), items(stock))).containsExactly(List.of("order"), List.of("piece"));
+
+        TwoPhaseTransaction ended = twoPhase.begin(gid + "-alone")
+                .timeout(PATIENCE)
+                .run(tx -> {
+                    execute(tx.connection("orders"), "INSERT INTO item VALUES ('alone')");
+                    return tx;
+                })
+                .orElseThrow();
+        assertThatThrownBy(() -> ended.enlist("remote", new byte[0])).hasMessageContaining("its body has returned");
     }
 }

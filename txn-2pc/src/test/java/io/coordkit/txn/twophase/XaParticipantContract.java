@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.testkit.Conformance;
@@ -32,9 +33,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +46,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -55,10 +60,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A participant that prepares its work in a database of its own: the rules X20 to X43, X46 to X48, X50, X53
- * and X56 of docs/contributors/contract.md.
+ * A participant that prepares its work in a database of its own: the rules X20 to X43, X46 to X48, X50, X53,
+ * X56, X59 and X60 of docs/contributors/contract.md.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
@@ -74,6 +81,7 @@ abstract class XaParticipantContract {
     private volatile InquiryReply outcome = new InquiryReply.Undecided();
     private volatile boolean reachable = true;
     private final AtomicInteger asked = new AtomicInteger();
+    private final Queue<String> askedAs = new ConcurrentLinkedQueue<>();
     private final AtomicLong lastAsked = new AtomicLong();
     private final AtomicLong longestPause = new AtomicLong();
 
@@ -171,6 +179,7 @@ abstract class XaParticipantContract {
                     long before = lastAsked.getAndSet(now);
                     longestPause.accumulateAndGet(before == 0 ? 0 : now - before, Math::max);
                     asked.incrementAndGet();
+                    askedAs.add(inquiry.participant());
                     return online.getAsBoolean()
                             ? CompletableFuture.completedStage(outcome)
                             : CompletableFuture.failedStage(new IOException("the network is cut"));
@@ -933,6 +942,84 @@ abstract class XaParticipantContract {
         assertThat(tried).isNotDone();
         await("it is cancelled", () -> isDone(participant, Operation.CANCEL, "slow"));
         assertThatThrownBy(tried::join).hasMessageContaining(gid);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRY", "CAN_COMMIT"})
+    void X59_theBranchOfAnotherLogOrParticipant_isLeftAlone(Operation vote) throws Exception {
+        UnaryOperator<XaParticipant.Builder<String>> settings =
+                builder -> vote == Operation.TRY ? builder : builder.endsAlone(Duration.ofHours(1));
+        XaParticipant<String> first = open(settings);
+        assertThat(ask(first, callAs("shop", "aaaa", vote, 1))).isEqualTo(new BranchReply.Done());
+        assertForeign(first, vote, 1);
+        first.close();
+
+        XaParticipant<String> second = open(settings);
+        assertForeign(second, vote, 2);
+        assertThat(prepared()).isEqualTo(1);
+        if (vote == Operation.CAN_COMMIT) {
+            assertThat(ask(second, callAs("shop", "aaaa", Operation.PRE_COMMIT, 1)))
+                    .isEqualTo(new BranchReply.Done());
+        }
+
+        await("it is committed", () -> isDone(second, Operation.CONFIRM, "a"));
+        assertForeign(second, vote, 1);
+        assertThat(items()).isEqualTo(1);
+    }
+
+    private void assertForeign(XaParticipant<String> participant, Operation vote, int attempt) throws Exception {
+        for (var other : Map.of("shop", "bbbb", "wallet", "aaaa").entrySet()) {
+            Function<Operation, BranchCall> call =
+                    operation -> callAs(other.getKey(), other.getValue(), operation, attempt);
+            deadline = deadline.plusSeconds(1); // another run, so its try is not late
+            assertThat(codeOf(ask(participant, call.apply(vote)))).isEqualTo(BranchReply.Code.PAYLOAD_MISMATCH);
+            assertThat(ask(participant, call.apply(Operation.CONFIRM))).isInstanceOf(BranchReply.Refused.class);
+            assertThat(ask(participant, call.apply(Operation.CANCEL))).isEqualTo(new BranchReply.Done());
+        }
+    }
+
+    private BranchCall callAs(String participant, String mark, Operation operation, int attempt) {
+        TxnOrigin origin = new TxnOrigin("home", "first/1#" + mark, 1, deadline);
+        return new BranchCall(gid, "1", participant, operation, attempt, origin, Payload.of(new byte[] {'a'}), "");
+    }
+
+    @Test
+    void X60_anInquiryHasTheSentName_alsoAfterARestart() throws Exception {
+        XaParticipant<String> first = open(builder -> builder.askEvery(Duration.ofHours(1)));
+        // The hashes of these two names begin alike, so the second one gets a longer code.
+        assertThat(ask(first, callAs("card", "aaaa", Operation.TRY, 1))).isEqualTo(new BranchReply.Done());
+        assertThat(ask(first, callAs("card", "aaaa", Operation.CANCEL, 1))).isEqualTo(new BranchReply.Done());
+        assertThat(ask(first, callAs("wallet-1209", "aaaa", Operation.TRY, 1))).isEqualTo(new BranchReply.Done());
+        first.close();
+
+        outcome = new InquiryReply.Cancel(1, "another run has committed");
+        open();
+
+        await("it is rolled back", () -> prepared() == 0);
+        assertThat(askedAs).containsOnly("wallet-1209");
+    }
+
+    @Test
+    void X59_aPreparedBranchOnAnOldTable_doesNotStopTheStart() throws Exception {
+        open().close();
+        execute("ALTER TABLE coordkit_xa_guard DROP COLUMN qualifier");
+        try (OpenDatabase released = OpenDatabase.open(database, "its participants")) {
+            XaGuard guard = released.server().guard(released, released.table("coordkit_xa_guard"), false);
+            XaBranch branch =
+                    released.begin(number -> BranchXid.of(gid, "1", deadline, number, 1, "home", "first/1"), false);
+            assertThat(guard.isNew(branch.session(), branch.xid(), Payload.of(new byte[] {'a'})))
+                    .isTrue();
+            branch.end();
+            assertThat(released.prepare(branch.xid())).isEqualTo(new BranchReply.Done());
+        }
+        outcome = new InquiryReply.Confirm(1);
+
+        XaParticipant<String> upgraded = assertTimeout(PATIENCE, () -> open());
+
+        await("it is committed", () -> prepared() == 0);
+        assertThat(askedAs).containsOnly("");
+        assertThat(ask(upgraded, Operation.TRY, "a", 1)).isEqualTo(new BranchReply.Done());
+        assertThat(items()).as("repeated work").isZero();
     }
 
     private XaParticipant<String> openForReading(UnaryOperator<XaParticipant.Builder<String>> settings) {

@@ -36,7 +36,8 @@ final class Calls {
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     static final TxnOrigin ORIGIN = new TxnOrigin("orders", "shop/7#a1b2", 1, Instant.ofEpochMilli(1_800_000_000_000L));
     static final BranchCall TRY = call(Operation.TRY, "");
-    static final Inquiry INQUIRY = new Inquiry("order/17", "1", ORIGIN);
+    static final Inquiry INQUIRY =
+            new Inquiry("order/17", "1", ORIGIN).about("stock", TRY.payload().sha256());
     static final BranchReply DONE = new BranchReply.Done();
 
     static {

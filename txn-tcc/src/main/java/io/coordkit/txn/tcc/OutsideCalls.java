@@ -90,7 +90,7 @@ final class OutsideCalls<Q, R> {
     }
 
     private Answer<R> callTry(BranchCall call, Q request, OutsideRow row) {
-        OutsideCall outside = new OutsideCall(call, Operation.TRY);
+        OutsideCall outside = new OutsideCall(row.withStoredLog(call), Operation.TRY);
         return outside(call, row.tried(), () -> {
             try {
                 return written(call, steps.onTry(outside, request));
@@ -114,7 +114,7 @@ final class OutsideCalls<Q, R> {
     }
 
     private void callEnd(BranchCall call, OutsideRow row, @Nullable R result) {
-        OutsideCall outside = new OutsideCall(call, call.operation());
+        OutsideCall outside = new OutsideCall(row.withStoredLog(call), call.operation());
         Q request = codecs.request(call);
         Instant since = row.remembersSince(call.operation());
         outside(call, since, () -> {
@@ -155,7 +155,7 @@ final class OutsideCalls<Q, R> {
     private Optional<OutsideRow> row(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
         Optional<OutsideRow> row = database.run(call, work);
         if (row.isPresent() && row.get().needsAttention()) {
-            throw attention(call);
+            throw attention(row.get().withStoredLog(call));
         }
         return row;
     }

@@ -20,6 +20,7 @@ import io.coordkit.txn.tcc.TccSteps;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -51,6 +52,7 @@ final class SimulatedParticipant implements BranchEndpoint {
     /** The operation that this thread has carried out and not committed. */
     private static final ThreadLocal<Operation> CARRIED_OUT = new ThreadLocal<>();
 
+    private final String name;
     private final DataSource database;
     private final Jdbi jdbi;
     private final InquiryEndpoint inquiries;
@@ -67,12 +69,19 @@ final class SimulatedParticipant implements BranchEndpoint {
      * @param dies gets each operation and its progress; returns whether it ends there
      */
     SimulatedParticipant(DataSource dataSource, InquiryEndpoint inquiries, BiPredicate<Operation, Moment> dies) {
+        this(TYPE.name(), dataSource, inquiries, dies);
+    }
+
+    SimulatedParticipant(
+            String name, DataSource dataSource, InquiryEndpoint inquiries, BiPredicate<Operation, Moment> dies) {
+        this.name = name;
         this.database = mortal(dataSource);
         this.jdbi = Jdbi.create(dataSource);
         this.inquiries = inquiries;
         this.dies = dies;
         jdbi.useHandle(handle -> handle.execute("CREATE TABLE IF NOT EXISTS effects (gid VARCHAR(64) NOT NULL,"
-                + " branch VARCHAR(32) NOT NULL, operation VARCHAR(10) NOT NULL, result VARCHAR(40))"));
+                + " branch VARCHAR(32) NOT NULL, operation VARCHAR(10) NOT NULL, result VARCHAR(40),"
+                + " participant VARCHAR(64), work VARCHAR(200))"));
         this.guarded = open();
     }
 
@@ -113,6 +122,7 @@ final class SimulatedParticipant implements BranchEndpoint {
 
     private GuardedParticipant open() {
         return GuardedParticipant.on(database, TYPE, new Business())
+                .name(name)
                 .threads(4)
                 .reservationTtl(TTL)
                 .asks("default", this::ask)
@@ -153,11 +163,13 @@ final class SimulatedParticipant implements BranchEndpoint {
             BranchCall call = step.call();
             step.handle()
                     .execute(
-                            "INSERT INTO effects VALUES (?, ?, ?, ?)",
+                            "INSERT INTO effects VALUES (?, ?, ?, ?, ?, ?)",
                             call.gid(),
                             call.branch(),
                             call.operation().name(),
-                            String.valueOf(result));
+                            String.valueOf(result),
+                            name,
+                            call.branch() + " " + new String(call.payload().toByteArray(), StandardCharsets.UTF_8));
             if (dies.test(call.operation(), Moment.INSIDE)) {
                 throw new IllegalStateException("died inside of " + call);
             }
@@ -218,6 +230,18 @@ final class SimulatedParticipant implements BranchEndpoint {
                 .mapTo(String.class)
                 .list());
     }
+
+    /** The branch id and the request of each effect of this operation, and the result of its try. */
+    List<Effect> effects(Operation operation) {
+        return jdbi.withHandle(handle -> handle.select(
+                        "SELECT work, result FROM effects WHERE participant = ? AND operation = ?",
+                        name,
+                        operation.name())
+                .map((row, context) -> new Effect(row.getString(1), row.getString(2)))
+                .list());
+    }
+
+    record Effect(String work, String result) {}
 
     /** Whether a branch is reserved or being tried. */
     boolean holdsReservations() {

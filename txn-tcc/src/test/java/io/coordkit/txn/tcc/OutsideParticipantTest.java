@@ -201,9 +201,10 @@ class OutsideParticipantTest {
         send(participant, "order-1", TRY);
         home = "other";
 
-        for (Operation operation : List.of(TRY, CONFIRM, CANCEL)) {
+        for (Operation operation : List.of(TRY, CONFIRM)) {
             assertRefused(send(participant, "order-1", operation), Code.PAYLOAD_MISMATCH);
         }
+        assertThat(send(participant, "order-1", CANCEL)).isEqualTo(new BranchReply.Done());
         assertThat(service.keys()).hasSize(1);
     }
 

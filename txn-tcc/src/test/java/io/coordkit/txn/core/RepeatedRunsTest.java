@@ -1,0 +1,97 @@
+package io.coordkit.txn.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.Crowd;
+import io.coordkit.testkit.TestSize;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A gid that runs again on another path ends with exactly the effects of its committed run, wherever something dies.
+ */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class RepeatedRunsTest {
+    private static final int AT_ONCE = 8;
+    private static final int MAX_SEEDS = 100;
+
+    /** The other points belong to the log's own storage and to operators. No path of a run changes them. */
+    private static final List<CrashPoint> POINTS = CrashPoint.all().stream()
+            .filter(point -> point.what().matches("call .*|InquiryEndpoint.*|TxnLog.(decide|finish)"))
+            .toList();
+
+    @Test
+    void T84_theEffectsEqualTheCommittedBranches() throws Exception {
+        List<Callable<Boolean>> plays = plays(TestSize.seed(RepeatedRunsTest.class), TestSize.of(1, 5));
+
+        assertThat(Crowd.share(TestSize.everyNth(3, 0, plays), AT_ONCE, Duration.ofMinutes(12)))
+                .as("whether each point was reached")
+                .containsOnly(true);
+    }
+
+    /** Each task plays seeds until its point was reached that often. */
+    private static List<Callable<Boolean>> plays(long firstSeed, int times) {
+        return IntStream.range(0, POINTS.size())
+                .<Callable<Boolean>>mapToObj(point -> () -> {
+                    int reached = 0;
+                    for (int i = 0; i < MAX_SEEDS && reached < times; i++) {
+                        reached +=
+                                RepeatedRuns.play(firstSeed + (long) point * MAX_SEEDS + i, POINTS.get(point)) ? 1 : 0;
+                    }
+                    return reached == times;
+                })
+                .toList();
+    }
+
+    @Test
+    @Tag("soak")
+    void theThirdReleaseFails(@TempDir Path directory) throws Exception {
+        String classPath = Stream.of("coord-api", "sql-client", "txn-core", "txn-tcc")
+                .map(module -> Path.of("../compatibility/released/lib/e350e18e", module + ".jar")
+                                .toAbsolutePath()
+                        + File.pathSeparator)
+                .collect(Collectors.joining("", "", System.getProperty("java.class.path")));
+        Path output = directory.resolve("output");
+
+        try (ChildJvm released = ChildJvm.startOn(classPath, UntilWrong.class, output)) {
+            assertThat(released.waitFor(Duration.ofMinutes(12))).isPresent();
+        }
+
+        String printed = Files.readString(output);
+        assertThat(printed).contains(RepeatedRuns.WRONG_EFFECTS);
+        System.out.println(printed.substring(printed.indexOf(RepeatedRuns.WRONG_EFFECTS)));
+    }
+
+    /** Ends at the first wrong effect. Transactions that never finish do not count. */
+    static final class UntilWrong {
+        public static void main(String[] arguments) throws Exception {
+            Crowd.share(
+                    plays(1, 1).stream()
+                            .<Callable<Boolean>>map(play -> () -> {
+                                String failure = String.valueOf(catchThrowable(play::call));
+                                if (failure.contains(RepeatedRuns.WRONG_EFFECTS)) {
+                                    System.out.println(failure);
+                                    Runtime.getRuntime().halt(0);
+                                }
+                                return true;
+                            })
+                            .toList(),
+                    AT_ONCE,
+                    Duration.ofMinutes(10));
+        }
+    }
+}
