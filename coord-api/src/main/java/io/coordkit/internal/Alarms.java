@@ -1,16 +1,23 @@
 package io.coordkit.internal;
 
+import io.coordkit.time.Scheduler;
+import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Runs short tasks after a delay, on a thread that exists only while tasks are waiting. Thread-safe. */
-public final class Alarms {
+public final class Alarms implements Scheduler {
     private final ScheduledThreadPoolExecutor timer;
 
     public Alarms(Threads threads) {
-        timer = new ScheduledThreadPoolExecutor(1, threads.factory("coordkit-http-timer"));
+        this(threads, "coordkit-http-timer");
+    }
+
+    Alarms(Threads threads, String name) {
+        timer = new ScheduledThreadPoolExecutor(1, threads.factory(name), new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(10, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
@@ -18,5 +25,22 @@ public final class Alarms {
 
     public Future<?> after(Duration delay, Runnable task) {
         return timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Scheduled schedule(Duration delay, Runnable task) {
+        Future<?> pending = after(delay, task);
+        return () -> pending.cancel(false);
+    }
+
+    @Override
+    public void close() {
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        timer.shutdown();
     }
 }

@@ -78,7 +78,7 @@ public final class Threads {
     }
 
     /**
-     * Returns a pool that starts a thread for each task, up to the given number of threads. Further tasks wait in a
+     * Returns a pool that starts a thread if none is idle, up to the given number of threads. Further tasks wait in a
      * queue. A thread ends when it has had no work for 10 s.
      *
      * @param queue the longest queue; further tasks are rejected

@@ -1,19 +1,28 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogContext;
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.Shares;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler.Scheduled;
+import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,20 +33,24 @@ import org.jspecify.annotations.Nullable;
 final class BranchCaller {
     private final CoordinatorThreads threads;
     private final CoordObserver observer;
-    private final ParticipantCallLimit permits;
+    private final ShareLimit limit;
+    private final Map<String, Shares> permits = new ConcurrentHashMap<>();
+    private final InstantSource logClock;
     private final ParticipantFailureLog failures;
 
-    BranchCaller(CoordinatorThreads threads, CoordObserver observer, ParticipantCallLimit permits) {
+    /** @param permits how many calls to one participant may run at the same time */
+    BranchCaller(CoordinatorThreads threads, CoordObserver observer, int permits, InstantSource logClock) {
         this.threads = threads;
         this.observer = observer;
-        this.permits = permits;
+        this.limit = ShareLimit.exactly(permits);
+        this.logClock = logClock;
         this.failures = new ParticipantFailureLog(threads.scheduler());
     }
 
     /**
      * Calls a participant and returns its answer. The returned stage fails if there is no answer in time, or if the
      * call could not be made. A call may first have to wait for other calls to the participant. The timeout begins
-     * after that.
+     * after that. A try that waits too long is refused as busy.
      *
      * @param context the transaction and its trace, which the endpoint passes on
      * @param wanted asked right before the call; if it returns false, the call is skipped
@@ -51,7 +64,7 @@ final class BranchCaller {
             BooleanSupplier wanted) {
         CompletableFuture<BranchReply> answer = new CompletableFuture<>();
         AtomicBoolean called = new AtomicBoolean();
-        Runnable made = () -> {
+        Consumer<Shares.Place> made = permit -> {
             CompletionStage<BranchReply> reply = answer;
             try {
                 if (!answer.isDone() && wanted.getAsBoolean()) {
@@ -61,18 +74,25 @@ final class BranchCaller {
                     answer.completeExceptionally(new CancellationException("the call is not needed any more"));
                 }
             } finally {
-                releaseAfter(answer, reply, call.participant());
+                releaseAfter(answer, reply, permit);
             }
         };
+        Shares shares = permits.computeIfAbsent(call.participant(), any -> new Shares(limit, threads.scheduler()));
         // Repeated calls come from the timer's thread, which must not be kept busy.
-        if (attempt == 1 && !endpoint.mayBlock() && permits.tryAcquire(call.participant())) {
-            made.run();
+        Optional<Shares.Place> free =
+                attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(QueuedCall.kind(call)) : Optional.empty();
+        if (free.isPresent()) {
+            made.accept(free.get());
             limit(answer, timeout, called);
         } else {
-            permits.acquire(call.participant(), () -> {
-                limit(answer, timeout, called);
-                threads.onCallThread(made);
-            });
+            shares.request(
+                    QueuedCall.kind(call),
+                    QueuedCall.maxWait(call, logClock.instant()),
+                    permit -> {
+                        limit(answer, timeout, called);
+                        threads.onCallThread(call.participant(), () -> made.accept(permit));
+                    },
+                    () -> answer.complete(Conflicts.overload(call)));
         }
         return answer.whenComplete((reply, failure) -> {
             observer.on(new CoordEvent.TxnBranchCalled(
@@ -92,7 +112,7 @@ final class BranchCaller {
                                 called.get()
                                         ? "no answer within " + timeout
                                         : "not called within " + timeout
-                                                + ", because other participants block the threads for calls")));
+                                                + ", because earlier calls still block this participant's threads")));
         CompletionStage<BranchReply> end = answer;
         end.whenComplete((reply, failure) -> timer.cancel());
     }
@@ -102,14 +122,14 @@ final class BranchCaller {
      * stage that the endpoint has returned.
      */
     private void releaseAfter(
-            CompletionStage<BranchReply> answer, CompletionStage<BranchReply> made, String participant) {
+            CompletionStage<BranchReply> answer, CompletionStage<BranchReply> made, Shares.Place permit) {
         answer.whenComplete((reply, failure) -> {
             try {
                 if (failure instanceof TimeoutException) {
                     made.toCompletableFuture().cancel(false); // so that the endpoint can release its resources
                 }
             } finally {
-                permits.release(participant).ifPresent(Runnable::run); // only queues the next call
+                permit.close(); // only queues the next call
             }
         });
     }

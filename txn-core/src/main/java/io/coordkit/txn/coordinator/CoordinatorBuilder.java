@@ -309,7 +309,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
                     membership,
                     all,
                     threads,
-                    new BranchCaller(threads, ofKind, new ParticipantCallLimit(permits)),
+                    new BranchCaller(threads, ofKind, permits, membership::logTime),
                     ofKind,
                     retry,
                     callTimeout,

@@ -7,9 +7,11 @@ import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,16 +48,17 @@ final class CoordinatorThreads {
     private final Threads factory = Threads.ofOpener();
     private final ThreadPoolExecutor logThreads = factory.pool("coordkit-txn-log", LOG_THREADS);
     private final ThreadPoolExecutor workThreads = factory.pool("coordkit-txn-work", WORK_THREADS);
-    private final ThreadPoolExecutor callThreads = factory.pool("coordkit-txn-call", CALL_THREADS);
 
-    private final ShortTaskQueue calls;
+    /** Only the queue of each participant is limited, so that one whose endpoint blocks delays no other. */
+    private final ThreadPoolExecutor callThreads = factory.pool("coordkit-txn-call", Integer.MAX_VALUE);
+
+    private final Map<String, ShortTaskQueue> calls = new ConcurrentHashMap<>();
     private final WorkGate localWork = WorkGate.forCallers("The coordinator");
 
     /** @param logTimeout how long to wait for an answer of the transaction log */
     CoordinatorThreads(Scheduler scheduler, Duration logTimeout) {
         this.scheduler = scheduler;
         this.logTimeout = logTimeout;
-        this.calls = new ShortTaskQueue(callThreads, CALL_THREADS, scheduler);
     }
 
     Scheduler scheduler() {
@@ -123,8 +126,10 @@ final class CoordinatorThreads {
     }
 
     /** Runs a task that calls a participant. If the coordinator is closed, drops the task. */
-    void onCallThread(Runnable task) {
-        executeUnlessClosed(calls, task);
+    void onCallThread(String participant, Runnable task) {
+        executeUnlessClosed(
+                calls.computeIfAbsent(participant, any -> new ShortTaskQueue(callThreads, CALL_THREADS, scheduler)),
+                task);
     }
 
     private static void executeUnlessClosed(Executor threads, Runnable task) {

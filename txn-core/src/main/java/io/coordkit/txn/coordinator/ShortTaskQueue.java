@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Runs short tasks in order, on as few threads of a pool as possible. Waking a thread takes longer than most calls to
  * participants. So usually there is at most one thread for each processor, and each runs one task after the other.
  *
- * <p>Tasks may block nevertheless. If a task has waited for a millisecond, more threads are allowed, up to the size of
- * the pool. The usual limit holds again when the threads are no longer blocked. Thread-safe.
+ * <p>Tasks may block nevertheless. If a task has waited for a millisecond, more threads are allowed, up to a
+ * maximum. The usual limit holds again when the threads are no longer blocked. Thread-safe.
  */
 final class ShortTaskQueue implements Executor {
     private static final Duration LONG_WAIT = Duration.ofMillis(1);
@@ -32,7 +32,7 @@ final class ShortTaskQueue implements Executor {
     private final AtomicBoolean watched = new AtomicBoolean();
     private volatile int limit;
 
-    /** @param most the number of threads in the pool */
+    /** @param most the greatest number of threads that this queue uses */
     ShortTaskQueue(ExecutorService pool, int most, Scheduler scheduler) {
         this.pool = pool;
         this.most = most;

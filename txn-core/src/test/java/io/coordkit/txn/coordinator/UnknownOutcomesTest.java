@@ -11,6 +11,7 @@ import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +35,7 @@ class UnknownOutcomesTest {
                 Membership.join(log, "first", LONG, threads.scheduler(), threads::onLogThread),
                 Map.of(),
                 threads,
-                new BranchCaller(threads, CoordObserver.NONE, new ParticipantCallLimit(1)),
+                new BranchCaller(threads, CoordObserver.NONE, 1, InstantSource.system()),
                 CoordObserver.NONE,
                 RetrySchedule.DEFAULTS,
                 LONG,

@@ -11,6 +11,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.sql.SQLException;
@@ -112,26 +113,27 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
 
     @Override
     public CompletionStage<TryReply> act(SagaCall call) {
-        return answer(call, () -> guard.act(call));
+        return answer(call, QueuedCall.action(call), () -> guard.act(call));
     }
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
-        return Stages.map(answer(call, () -> guard.compensate(call)), TryReply::reply);
+        return Stages.map(answer(call, QueuedCall.compensation(call), () -> guard.compensate(call)), TryReply::reply);
     }
 
-    private CompletionStage<TryReply> answer(SagaCall call, Statements.Call<TryReply> work) {
+    private CompletionStage<TryReply> answer(SagaCall call, QueuedCall queued, Statements.Call<TryReply> work) {
         LogContext context = LogContext.here(call.sagaId());
-        return workers.submit(gate(), call, () -> context.call(() -> calls.run(call, call.run(), call.step(), work)));
+        return workers.submit(gate(), queued, () -> context.call(() -> calls.run(call, call.run(), call.step(), work)));
     }
 
     @Override
     public CompletionStage<BranchReply> forget(String participant, List<String> runs) {
         List<String> ended = SagaCall.checkRuns(runs);
-        return workers.submit(gate(), "The end of " + ended.size() + " sagas", () -> {
-            purge.forget(ended);
-            return new BranchReply.Done();
-        });
+        return workers.submit(gate(), QueuedCall.forgetting(ended), () -> {
+                    purge.forget(ended);
+                    return TryReply.of(new BranchReply.Done());
+                })
+                .thenApply(TryReply::reply);
     }
 
     /** Returns false, because each call is only passed to the participant's own threads. */

@@ -3,6 +3,8 @@ package io.coordkit.txn.saga;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.Lane;
@@ -26,7 +28,7 @@ public final class GuardedSagaParticipantBuilder {
 
     private final DataSource dataSource;
     private final ParticipantLogic<?, ?> logic;
-    private int threads = 8;
+    private ShareLimit threads = ShareLimit.withExtras(8);
     private Duration retention = Duration.ofDays(8);
     private Optional<String> schema = Optional.empty();
 
@@ -55,7 +57,7 @@ public final class GuardedSagaParticipantBuilder {
         if (newThreads < 1) {
             throw new IllegalArgumentException("a participant needs 1 or more threads, was " + newThreads);
         }
-        threads = newThreads;
+        threads = ShareLimit.exactly(newThreads);
         return this;
     }
 
@@ -95,8 +97,8 @@ public final class GuardedSagaParticipantBuilder {
         Lane database = runner.lane();
         GuardTable table = new GuardTable(found.dialect(), found.table(), logic.name());
         Guard guard = new Guard(table, runner, logic, retention);
-        ParticipantWorkers workers =
-                new ParticipantWorkers(logic.name(), client.threads(), "coordkit-saga-participant", threads);
+        ParticipantWorkers workers = new ParticipantWorkers(
+                logic.name(), new SharedPool(client.threads(), "coordkit-saga-participant", threads), true);
         GuardPurge purge = new GuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(

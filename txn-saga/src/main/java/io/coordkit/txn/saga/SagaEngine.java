@@ -5,6 +5,8 @@ import io.coordkit.CoordException;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
@@ -52,7 +54,8 @@ final class SagaEngine {
     /** The number of tasks of each run. A cancelled saga has two while its former call has not returned. */
     final Map<String, Integer> running = new ConcurrentHashMap<>();
 
-    private final Map<String, StepPool> pools = new ConcurrentHashMap<>();
+    private final Map<String, SharedPool> pools = new ConcurrentHashMap<>();
+    private final Map<List<String>, StepPool> stepPools = new ConcurrentHashMap<>();
     private final SagaCleanup cleanup;
     private final BackgroundLoop renewals;
 
@@ -114,9 +117,16 @@ final class SagaEngine {
             case REMOTE -> "remote-" + step.participant();
             case OUTSIDE -> "outside-" + saga.name() + "/" + step.name();
         };
-        int threads = step.kind() == StepList.Kind.LOCAL ? options.threads() : options.permits();
-        return pools.computeIfAbsent(
-                name, same -> new StepPool(store.client().threads(), name, threads, dispatcher::wake));
+        ShareLimit limit = switch (step.kind()) {
+            case LOCAL -> options.localSteps();
+            case REMOTE -> options.remoteSteps();
+            case OUTSIDE -> options.outsideSteps();
+        };
+        SharedPool threads = pools.computeIfAbsent(
+                name, same -> new SharedPool(store.client().threads(), "coordkit-saga-" + name, limit));
+        return stepPools.computeIfAbsent(
+                List.of(name, saga.name(), step.name()),
+                same -> new StepPool(threads, limit.usual(), dispatcher::wake));
     }
 
     /** Renews the lease. It covers the added plans before this process runs their sagas. */
@@ -176,12 +186,12 @@ final class SagaEngine {
         dispatcher.stop();
         cleanup.stop();
         renewals.stop();
-        pools.values().forEach(StepPool::shutDown);
+        pools.values().forEach(SharedPool::shutDown);
         // The waiting tasks now release their sagas, unless they are behind a step that hangs.
         long deadline = System.nanoTime() + (gate.hasExpiredWork() ? 0 : CLOSE_WAIT.toNanos());
         try {
-            for (StepPool pool : pools.values()) {
-                pool.awaitEnd(deadline);
+            for (SharedPool pool : pools.values()) {
+                pool.awaitEnd(Duration.ofNanos(deadline - System.nanoTime()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

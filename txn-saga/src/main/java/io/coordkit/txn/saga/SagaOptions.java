@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.ShareLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.core.RetrySchedule;
 import java.time.Duration;
@@ -15,6 +16,7 @@ record SagaOptions(
         Duration retention,
         RetrySchedule retry,
         int maxAttempts,
-        int threads,
-        int permits,
+        ShareLimit localSteps,
+        ShareLimit remoteSteps,
+        ShareLimit outsideSteps,
         Framework framework) {}

@@ -89,8 +89,10 @@ final class SagaTask {
             if (instead.isEmpty() && !needed.equals(pool) && needed.tryEnter(false)) {
                 pool.leave();
                 pool = needed;
-                start(row);
-                return true;
+                if (!pool.continueHere()) {
+                    start(row);
+                    return true;
+                }
             }
             Optional<SagaChange> stored = instead.isPresent() ? engine.store(instead.get()) : proceed(row, needed);
             if (stored.isEmpty()) {

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.Coordkit;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.ShareLimit;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;
@@ -46,6 +47,7 @@ public final class SqlSagas {
         private static final Duration SECOND = Duration.ofSeconds(1);
         private static final Duration HOUR = Duration.ofHours(1);
         private static final int MAX_THREADS = 1_000;
+        private static final int DEFAULT_PERMITS = 16;
 
         private final DataSource source;
         private final Map<String, SagaEndpoint> participants = new LinkedHashMap<>();
@@ -58,7 +60,7 @@ public final class SqlSagas {
         private RetrySchedule retry = DEFAULT_RETRY;
         private int maxAttempts = 200;
         private Optional<Integer> threads = Optional.empty();
-        private int permits = 16;
+        private Optional<ShareLimit> permits = Optional.empty();
 
         private Builder(DataSource source) {
             this.source = source;
@@ -125,7 +127,7 @@ public final class SqlSagas {
 
         /**
          * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. The default is 8,
-         * or half of the pool if that is less.
+         * or half of the pool if that is less. The defaults grow while calls hang; see {@code docs/overload.md}.
          */
         public Builder threads(int count) {
             threads = Optional.of(within("threads", count, 1, MAX_THREADS));
@@ -134,7 +136,7 @@ public final class SqlSagas {
 
         /** Sets how many calls run at once for each participant and each outside step: 1 to 1,000, by default 16. */
         public Builder permits(int count) {
-            permits = within("permits", count, 1, MAX_THREADS);
+            permits = Optional.of(ShareLimit.exactly(within("permits", count, 1, MAX_THREADS)));
             return this;
         }
 
@@ -158,8 +160,9 @@ public final class SqlSagas {
                     retention,
                     retry,
                     maxAttempts,
-                    threads.orElseGet(() -> defaultThreads(store)),
-                    permits,
+                    threads.map(ShareLimit::exactly).orElseGet(() -> ShareLimit.withExtras(defaultThreads(store))),
+                    permits.orElseGet(() -> ShareLimit.withExtras(DEFAULT_PERMITS)),
+                    permits.orElseGet(() -> ShareLimit.growing(DEFAULT_PERMITS, store.lane()::connectionsInUse)),
                     framework);
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();

@@ -1,15 +1,12 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.Threads;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import io.coordkit.internal.SharedPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads for one kind of call: all local steps, one participant, or one outside step. So a call that hangs delays
- * only its own kind. The pool admits a few sagas for each thread. All others wait in the database. Thread-safe.
+ * The share that one step has of some threads: those of all local steps, of one participant, or of its outside service.
+ * It admits a few sagas for each thread. All others wait in the database. Thread-safe.
  */
 final class StepPool {
     private static final int PLACES_PER_THREAD = 8;
@@ -17,15 +14,15 @@ final class StepPool {
     /** Kept for sagas from the database, which new sagas would otherwise overtake for as long as the load lasts. */
     private static final int RESERVED_PER_THREAD = 2;
 
-    private final ThreadPoolExecutor executor;
+    private final SharedPool executor;
     private final int threads;
     private final Runnable whenFree;
     private final AtomicInteger admitted = new AtomicInteger();
     private final AtomicBoolean isWanted = new AtomicBoolean();
 
     /** @param whenFree runs once after each {@link #callWhenFree} */
-    StepPool(Threads factory, String name, int threads, Runnable whenFree) {
-        this.executor = factory.pool("coordkit-saga-" + name, threads);
+    StepPool(SharedPool executor, int threads, Runnable whenFree) {
+        this.executor = executor;
         this.threads = threads;
         this.whenFree = whenFree;
     }
@@ -63,20 +60,11 @@ final class StepPool {
 
     /** Returns false if the pool is shut down. */
     boolean execute(Runnable task) {
-        try {
-            executor.execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
+        return executor.execute(this, task);
     }
 
-    /** Lets the admitted tasks run. It interrupts none, because H2 closes its file if a thread is interrupted. */
-    void shutDown() {
-        executor.shutdown();
-    }
-
-    void awaitEnd(long deadlineNanos) throws InterruptedException {
-        executor.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    /** Whether the task of this thread may run this step here. If not, it must call {@link #execute}, and end. */
+    boolean continueHere() {
+        return executor.continueAs(this);
     }
 }

@@ -33,8 +33,8 @@ interface Branches extends AutoCloseable {
         /** Connects to the database, and starts to ask for the outcomes of reservations. */
         Branches open(ParticipantRuntime runtime);
 
-        /** Whether every try can run under locks. */
-        default boolean allowsLocks() {
+        /** Whether the steps run in a local transaction, and not as calls to an outside service. */
+        default boolean runsInTransaction() {
             return true;
         }
     }

@@ -9,6 +9,7 @@ import io.coordkit.time.Scheduler;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -147,7 +148,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner 
 
     private CompletableFuture<TryReply> answer(
             WorkGate gate, BranchCall call, LogContext context, @Nullable MultiHold holds) {
-        return workers.submit(gate, call, () -> context.call(() -> branches.answer(call, holds)));
+        return workers.submit(gate, QueuedCall.of(call), () -> context.call(() -> branches.answer(call, holds)));
     }
 
     /** Returns false, because {@link #call} only passes the call to the participant's own threads. */

@@ -2,6 +2,10 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.SharedPool;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
@@ -33,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class GuardedParticipantBuilder<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
+    private static final int DEFAULT_THREADS = 8;
     private static final Duration MIN_TTL = Duration.ofMillis(10);
     private static final Duration MIN_RETENTION = Duration.ofMinutes(1);
     private static final Duration MAX_TTL = Duration.ofDays(1);
@@ -42,7 +47,7 @@ public final class GuardedParticipantBuilder<P> {
     private final Branches.Opener opener;
     private final Map<String, InquiryEndpoint> homes = new HashMap<>();
     private String name = "participant";
-    private int threads = 8;
+    private Optional<ShareLimit> threads = Optional.empty();
     private Duration ttl = Duration.ofSeconds(10);
     private Duration retention = Duration.ofDays(8);
     private Optional<String> schema = Optional.empty();
@@ -79,7 +84,9 @@ public final class GuardedParticipantBuilder<P> {
     }
 
     /**
-     * Sets how many calls run at the same time. Further calls wait.
+     * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
+     * as busy. Without this setting, the participant starts further threads while calls hang; see {@code
+     * docs/overload.md}.
      *
      * @param newThreads 1 or greater
      */
@@ -87,7 +94,7 @@ public final class GuardedParticipantBuilder<P> {
         if (newThreads < 1) {
             throw new IllegalArgumentException("threads must be 1 or greater, was " + newThreads);
         }
-        threads = newThreads;
+        threads = Optional.of(ShareLimit.exactly(newThreads));
         return this;
     }
 
@@ -167,7 +174,7 @@ public final class GuardedParticipantBuilder<P> {
      */
     public GuardedParticipantBuilder<P> locking(
             LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
-        if (!opener.allowsLocks()) {
+        if (!opener.runsInTransaction()) {
             throw new ConfigurationException("Participant '" + name + "' calls an outside service, so it cannot use"
                     + " locking(...): a lock does not stop a late call. Take the locks in another participant");
         }
@@ -190,7 +197,12 @@ public final class GuardedParticipantBuilder<P> {
                     + " but not both");
         }
         SqlClient client = new SqlClient(dataSource, "The participant's database");
-        ParticipantWorkers workers = new ParticipantWorkers(name, client.threads(), "coordkit-participant", threads);
+        ShareLimit limit = threads.orElseGet(() -> opener.runsInTransaction()
+                ? ShareLimit.withExtras(DEFAULT_THREADS)
+                : ShareLimit.growing(
+                        DEFAULT_THREADS, client.lane(Lane.Use.STATEMENTS, Limits.MINUTE)::connectionsInUse));
+        ParticipantWorkers workers = new ParticipantWorkers(
+                name, new SharedPool(client.threads(), "coordkit-participant", limit), opener.runsInTransaction());
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
         Branches branches;
         try {
@@ -201,9 +213,9 @@ public final class GuardedParticipantBuilder<P> {
             workers.close();
             throw e;
         }
-        log.info("Participant '{}' uses up to {} connections at the same time", name, threads);
+        log.info("Participant '{}' uses up to {} connections at the same time", name, limit.usual());
         TryLocks tryLocks =
-                locking == null ? null : new TryLocks(locking, client.threads(), threads, scheduler::nanoTime);
+                locking == null ? null : new TryLocks(locking, client.threads(), limit.usual(), scheduler::nanoTime);
         return new GuardedParticipant(branches, workers, scheduler, tryLocks);
     }
 }

@@ -80,7 +80,7 @@ final class OutsideBranches implements Branches {
             }
 
             @Override
-            public boolean allowsLocks() {
+            public boolean runsInTransaction() {
                 return false;
             }
         };

@@ -9,6 +9,7 @@ import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.txn.coordinator.Answers;
 import io.coordkit.txn.coordinator.DetachedInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -128,7 +129,7 @@ final class ReservationSweeper {
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
     private static void end(ParticipantWorkers workers, Branches branches, BranchCall call) {
-        var unused = workers.submit(workers.served(), call, () -> branches.answer(call, null))
+        var unused = workers.submit(workers.served(), QueuedCall.afterInquiry(call), () -> branches.answer(call, null))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         logger.warn("{} after an inquiry failed. The log is asked again later", call, failure);

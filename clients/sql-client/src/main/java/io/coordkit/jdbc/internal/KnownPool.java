@@ -137,6 +137,11 @@ final class KnownPool {
         return number(idle, load) > 0;
     }
 
+    /** The number of connections that are borrowed. */
+    int inUse() {
+        return number(active, load);
+    }
+
     /** The schema that the pool is told to set on its connections. */
     Optional<String> schema() {
         try {

@@ -181,6 +181,11 @@ public final class Lane {
         return connections.knownPool().map(KnownPool::size).filter(size -> size > 0);
     }
 
+    /** The number of connections that are borrowed from the application's pool; 0 if that is unknown. */
+    public int connectionsInUse() {
+        return connections.knownPool().map(KnownPool::inUse).orElse(0);
+    }
+
     /** Offers the connection of a session of any lane, when that session ends. Only renewals may want it. */
     public void keep(Session session) {
         Reserved mine = reserved.get();

@@ -1,11 +1,12 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 
 /**
- * The refusal of a database that has rolled back its branch because of a concurrent transaction. The coordinator aborts
- * with {@link io.coordkit.txn.AbortCode#BUSY}. The kinds of refusal are released, so a business code marks this one. It
- * is never sent over the network.
+ * The refusals that only other transactions have caused: by a conflict in a database, or by overload. Coordinators of
+ * all releases that know {@link io.coordkit.txn.AbortCode#BUSY} abort with that code. The kinds of refusal are
+ * released, so a business code marks these.
  */
 public final class Conflicts {
     private static final String CODE = "coordkit-conflict";
@@ -26,5 +27,11 @@ public final class Conflicts {
     public static boolean isConflict(BranchReply reply) {
         return reply instanceof BranchReply.Refused refused
                 && refused.businessCode().equals(CODE);
+    }
+
+    /** The refusal of a try that was not begun, because other calls took all the participant's capacity. */
+    public static BranchReply.Refused overload(BranchCall call) {
+        String reason = "participant '" + call.participant() + "' is busy: too many calls are waiting";
+        return new BranchReply.Refused(BranchReply.Code.BUSINESS, reason).withBusinessCode(CODE);
     }
 }

@@ -1,28 +1,39 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.Shares;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TryReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** The threads on which one guarded participant runs its calls, and their end at a close. Thread-safe. */
+/**
+ * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
+ * {@link Shares} of the threads. A repeat of a call that still runs or waits gets the same answer, and takes no thread.
+ * Thread-safe.
+ */
 public final class ParticipantWorkers {
-    private static final int MAX_QUEUE = 10_000;
+    private static final int MAX_WAITING_PER_KIND = 10_000;
 
-    private final ThreadPoolExecutor threads;
+    private final SharedPool threads;
+    private final boolean callsLockTheirRow;
     private final WorkGate served;
     private final WorkGate ownTries;
+    private final ConcurrentMap<Object, Job> jobs = new ConcurrentHashMap<>();
 
-    public ParticipantWorkers(String participant, Threads factory, String threadName, int size) {
-        this.threads = factory.pool(threadName, size, MAX_QUEUE);
+    /** @param callsLockTheirRow whether a cancel would only wait for the running try of its branch */
+    public ParticipantWorkers(String participant, SharedPool threads, boolean callsLockTheirRow) {
+        this.threads = threads;
+        this.callsLockTheirRow = callsLockTheirRow;
         this.served = WorkGate.forStartedWork("Participant '" + participant + "'");
         this.ownTries = WorkGate.forCallers("Participant '" + participant + "'");
     }
@@ -41,31 +52,79 @@ public final class ParticipantWorkers {
         return ownTries;
     }
 
-    /** Runs the work for a call on one of the threads, unless the returned future is cancelled before. */
-    public <T> CompletableFuture<T> submit(WorkGate gate, Object call, Supplier<T> work) {
+    /** Runs the work for a call on one of the threads. Cancelling the result leaves the call's turn to its repeat. */
+    public CompletableFuture<TryReply> submit(WorkGate gate, QueuedCall call, Supplier<TryReply> work) {
         WorkGate.Pass pass = gate.tryEnter().orElse(null);
         if (pass == null) {
             return CompletableFuture.failedFuture(closed(call));
         }
-        try {
-            return CompletableFuture.supplyAsync(
-                    () -> pass.run(() -> {
-                        if (pass.isExpired()) {
-                            throw closed(call);
-                        }
-                        return work.get();
-                    }),
-                    task -> threads.execute(() -> {
-                        try (pass) { // a cancelled task does nothing
-                            task.run();
-                        }
-                    }));
-        } catch (RejectedExecutionException e) {
+        Job job = new Job(call, pass, work);
+        Job same = jobs.putIfAbsent(call.key(), job);
+        if (same != null) {
             pass.close();
-            return CompletableFuture.failedFuture(
-                    threads.isShutdown()
-                            ? closed(call)
-                            : new ParticipantBusyException(call + ": too many calls are waiting", e));
+            return same.answer.copy();
+        }
+        Job undone = call.undoes().map(jobs::get).orElse(null);
+        if (undone != null && !undone.end(undone::cancelled) && callsLockTheirRow) {
+            var unused = undone.answer.whenComplete((reply, failure) -> job.enqueue());
+        } else {
+            job.enqueue();
+        }
+        return job.answer.copy();
+    }
+
+    private final class Job {
+        private final QueuedCall call;
+        private final WorkGate.Pass pass;
+        private final Supplier<TryReply> work;
+        private final CompletableFuture<TryReply> answer = new CompletableFuture<>();
+        private final AtomicBoolean hasBegun = new AtomicBoolean();
+
+        Job(QueuedCall call, WorkGate.Pass pass, Supplier<TryReply> work) {
+            this.call = call;
+            this.pass = pass;
+            this.work = work;
+        }
+
+        void enqueue() {
+            if (threads.waiting(call.kind()) >= MAX_WAITING_PER_KIND) {
+                end(call::turnAway);
+            } else if (!threads.execute(call.kind(), () -> end(this::run), call.maxWait(), () -> end(call::turnAway))) {
+                end(() -> {
+                    throw closed(call);
+                });
+            }
+        }
+
+        private TryReply run() {
+            return pass.run(() -> {
+                if (pass.isExpired()) {
+                    throw closed(call);
+                }
+                return work.get();
+            });
+        }
+
+        private TryReply cancelled() {
+            return TryReply.of(
+                    new BranchReply.Refused(BranchReply.Code.LATE_TRY, call + " was cancelled while it waited"));
+        }
+
+        /** Answers the call in this way. Returns false if another way has begun. */
+        boolean end(Supplier<TryReply> way) {
+            if (hasBegun.getAndSet(true)) {
+                return false;
+            }
+            var unused = answer.completeAsync(
+                    () -> {
+                        try (pass) {
+                            return way.get();
+                        } finally {
+                            jobs.remove(call.key());
+                        }
+                    },
+                    Runnable::run);
+            return true;
         }
     }
 
@@ -76,6 +135,6 @@ public final class ParticipantWorkers {
     /** Closes as {@link WorkGate} describes. */
     public void close() {
         WorkGate.close(List.of(served, ownTries), WorkGate.GRACE);
-        threads.shutdown();
+        threads.shutDown();
     }
 }
