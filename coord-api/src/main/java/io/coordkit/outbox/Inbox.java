@@ -28,6 +28,7 @@ public interface Inbox {
      * result. The requests are not compared, so make the caller's identity a part of the id.
      *
      * @param codec converts the result to at most {@link Message#MAX_BYTES}
+     * @throws IllegalArgumentException if the codec cannot write the new result and read it back
      * @throws IllegalStateException also if the id was used without a result, or the codec cannot read the result
      */
     <T> T once(Connection connection, String id, Codec<T> codec, Outbox.Work<T> work) throws SQLException;

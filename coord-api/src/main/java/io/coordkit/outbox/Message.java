@@ -2,6 +2,7 @@ package io.coordkit.outbox;
 
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.txn.PayloadReader;
+import io.coordkit.txn.internal.Values;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -86,10 +87,10 @@ public final class Message {
     /**
      * Returns the content as an object. Every {@link io.coordkit.txn.Codec} is a reader.
      *
-     * @throws IOException if the content is malformed
+     * @throws IOException if the content is malformed, or if a JSON codec would change it, such as 19.99 to 19
      */
     public <T> T read(PayloadReader<T> reader) throws IOException {
-        return reader.read(bytes());
+        return Values.readNew(reader, bytes());
     }
 
     /** One more than the number of recorded failures. A crash is not recorded, so 1 does not prove a first delivery. */

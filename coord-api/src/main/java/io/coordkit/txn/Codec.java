@@ -10,6 +10,8 @@ import java.util.function.Function;
  * its request, and refuses a call with other bytes. The bytes stay in databases until the transaction is finished. So
  * a new version of the application must still read what the last one wrote.
  *
+ * <p>Results and the inputs of sagas are read back before they are stored, and refused if that fails.
+ *
  * <p>The module {@code coord-codecs} has codecs for protobuf and Jackson.
  *
  * @param <T> the type of the objects
@@ -19,7 +21,7 @@ public interface Codec<T> extends PayloadReader<T> {
     /**
      * Returns the bytes of the object.
      *
-     * @throws IllegalArgumentException if the object cannot be written
+     * @throws IllegalArgumentException if the object cannot be written, or would lose data
      */
     byte[] write(T value);
 

@@ -1,6 +1,7 @@
 package io.coordkit.testkit.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,7 @@ import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.Codec;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -84,5 +86,25 @@ abstract class InboxRules extends OutboxFixture {
             }
         });
         assertThat(brief.once("kept", same -> {})).isFalse();
+    }
+
+    @Test
+    final void M14_aValueThatItsCodecRefuses_hasNoEffect() throws Exception {
+        Outbox outbox = outbox();
+        Inbox inbox = outbox.inbox(name);
+        Codec<String> unreadable = Codec.of(Codec.text()::write, bytes -> {
+            throw new IOException("Cannot read " + Codec.text().read(bytes));
+        });
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> inbox.once("a", unreadable, same -> "s3cret"))
+                .withMessageContaining("java.lang.String")
+                .withMessageNotContaining("s3cret");
+        assertThat(inbox.once("a", Codec.text(), same -> "second")).isEqualTo("second");
+
+        Connection connection = begin();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> outbox.send(connection, name, null, Codec.text(), "half \ud83d"));
+        connection.commit();
+        awaitEmpty(outbox);
     }
 }

@@ -7,6 +7,7 @@ import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.internal.Values;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -70,7 +71,7 @@ record SqlInbox(
         return (row, connection) -> {
             T result = Objects.requireNonNull(
                     work.run(connection), "The work has returned null. Call once without a codec if it has no result");
-            row.storeResult(MessageLimits.bytes("result", codec.write(result)));
+            row.storeResult(MessageLimits.bytes("result", Values.writeReadable(codec, result)));
             return result;
         };
     }

@@ -4,9 +4,11 @@ import static io.coordkit.txn.outbox.Proxies.around;
 
 import io.coordkit.config.Settings;
 import io.coordkit.outbox.Destination;
+import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.ContractRun;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.Codec;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Set;
@@ -37,7 +39,8 @@ class BrokenOutboxTest {
         M10_IGNORES_WHAT_WAS_SEEN("AND failures = \\?", "AND failures >= ?"),
         M11_MIXES_RECEIVERS("", ""),
         M12_FORGETS_RESULTS("SET result = \\?", "SET result = SUBSTRING(CAST(? AS VARBINARY) FROM 2)"),
-        M13_PURGES_EVERY_ID("expires_ms <", "0 <");
+        M13_PURGES_EVERY_ID("expires_ms <", "0 <"),
+        M14_READS_NO_RESULT_BACK("", "");
 
         private final String pattern;
         private final String replacement;
@@ -94,11 +97,20 @@ class BrokenOutboxTest {
                     return null;
                 } else if (fault == Fault.M11_MIXES_RECEIVERS && method.equals("inbox")) {
                     arguments[0] = ((String) arguments[0]).replace("-other", "");
+                } else if (fault == Fault.M14_READS_NO_RESULT_BACK && method.equals("inbox")) {
+                    return withoutReadingBack(real.inbox((String) arguments[0]));
                 } else if (fault == Fault.M4_READS_ONLY_NEW_NUMBERS && arguments.length == 2) {
                     arguments[1] = remembering((Destination) arguments[1]);
                 } else if (method.equals("send") && arguments[0] instanceof Connection connection) {
                     return send(connection, call);
                 }
+                return call.call();
+            });
+        }
+
+        private static Inbox withoutReadingBack(Inbox inbox) {
+            return around(Inbox.class, inbox, (method, arguments, call) -> {
+                arguments[1] = Codec.text();
                 return call.call();
             });
         }

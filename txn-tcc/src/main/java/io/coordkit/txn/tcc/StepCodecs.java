@@ -5,6 +5,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.internal.Values;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
@@ -34,7 +35,8 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
 
     Q request(BranchCall call) {
         try {
-            return requests.read(call.payload().toByteArray());
+            byte[] bytes = call.payload().toByteArray();
+            return call.operation() == Operation.TRY ? Values.readNew(requests, bytes) : requests.read(bytes);
         } catch (IOException e) {
             if (call.operation() == Operation.TRY) {
                 throw new RefusedException(
@@ -51,7 +53,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
                 if (result == null) {
                     throw new IllegalArgumentException("the try returned null");
                 }
-                return Payload.of(codec.write(result));
+                return Payload.of(Values.writeReadable(codec, result));
             });
         } catch (RuntimeException e) {
             String reason = call + " is refused, because its result cannot be stored: " + e.getMessage();
