@@ -9,12 +9,17 @@ import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -22,44 +27,63 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A JSON codec with a private copy of a mapper of Jackson 2. */
 final class Jackson2Codec<T> extends JsonCodec<T> {
+    private final ObjectMapper mapper;
     private final ObjectReader reader;
+    private final ObjectReader exactReader;
     private final ObjectWriter writer;
+    private final ObjectWriter partWriter;
 
     Jackson2Codec(ObjectMapper original, Type type) {
         super(type);
         checkMapper(
                 original.getFactory().getFormatName(),
                 original.getDeserializationConfig().getDefaultTyper(null) != null);
-        ObjectMapper mapper = original.copy()
+        mapper = original.copy()
                 .setPolymorphicTypeValidator(new NoClassIds())
-                .registerModule(
-                        new SimpleModule(NoClassValues.class.getName()).setDeserializerModifier(new NoClassValues()));
+                .registerModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()));
         JavaType javaType = mapper.constructType(type);
         reader = mapper.readerFor(javaType)
                 .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        exactReader = reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
         // Double.toString gives other digits for some numbers since Java 19. Jackson's own algorithm does not change.
         writer = mapper.writerFor(javaType).with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER);
+        partWriter = mapper.writer()
+                .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                .without(SerializationFeature.WRAP_ROOT_VALUE);
     }
 
     @Override
-    String print(T value) throws IOException {
+    String print(Object value, boolean isRoot) throws IOException {
         StringWriter json = new StringWriter();
         try (JsonGenerator generator = new SetMarker(writer.createGenerator(json))) {
-            writer.writeValue(generator, value);
+            (isRoot ? writer : partWriter).writeValue(generator, value);
         }
         return json.toString();
     }
 
     @Override
     @Nullable
-    T parse(String json) throws IOException {
-        return reader.readValue(json);
+    T parse(String json, boolean isExact) throws IOException {
+        return (isExact ? exactReader : reader).readValue(json);
+    }
+
+    @Override
+    MapperView view(Class<?> type) throws IOException {
+        return Jackson2Views.of(mapper, type);
+    }
+
+    @Override
+    Stream<String> path(Exception failure) {
+        return failure instanceof JsonMappingException located
+                ? located.getPath().stream().map(JsonMappingException.Reference::getFieldName)
+                : Stream.empty();
     }
 
     @Override
@@ -100,12 +124,30 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         }
     }
 
-    private static final class NoClassValues extends BeanDeserializerModifier {
+    /** Refuses properties of the type {@code Class}, and notes the {@link #beans}. */
+    private final class TypeCheck extends BeanDeserializerModifier {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
             check(bean.getBeanClass());
+            if (deserializer instanceof BeanDeserializer properties) {
+                ValueInstantiator creator = properties.getValueInstantiator();
+                beans.put(
+                        bean.getBeanClass(),
+                        creator.canCreateUsingDefault()
+                                || creator.canCreateFromObjectWith()
+                                || creator.canCreateUsingDelegate());
+            }
             return deserializer;
+        }
+
+        @Override
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
+            if (builder.getBuildMethod() != null) {
+                beans.put(builder.getBuildMethod().getRawReturnType(), true);
+            }
+            return builder;
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.coordkit.codec;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -17,48 +18,71 @@ import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
 
 /** A JSON codec with a private copy of a mapper of Jackson 3. */
 final class Jackson3Codec<T> extends JsonCodec<T> {
+    private final ObjectMapper mapper;
     private final ObjectReader reader;
+    private final ObjectReader exactReader;
     private final ObjectWriter writer;
+    private final ObjectWriter partWriter;
 
     Jackson3Codec(ObjectMapper original, Type type) {
         super(type);
         checkMapper(
                 original.tokenStreamFactory().getFormatName(),
                 original.deserializationConfig().getDefaultTyper(null) != null);
-        ObjectMapper mapper = original.rebuild()
+        mapper = original.rebuild()
                 .polymorphicTypeValidator(new NoClassIds())
-                .addModule(new SimpleModule(NoClassValues.class.getName()).setDeserializerModifier(new NoClassValues()))
+                .addModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()))
                 .build();
         JavaType javaType = mapper.constructType(type);
         reader = mapper.readerFor(javaType)
                 .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        exactReader = reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
         // Double.toString gives other digits for some numbers since Java 19. Jackson's own algorithm does not change.
         writer = mapper.writerFor(javaType).with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER);
+        partWriter = mapper.writer()
+                .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                .without(SerializationFeature.WRAP_ROOT_VALUE);
     }
 
     @Override
-    String print(T value) {
+    String print(Object value, boolean isRoot) {
         StringWriter json = new StringWriter();
         try (JsonGenerator generator = new SetMarker(writer.createGenerator(json))) {
-            writer.writeValue(generator, value);
+            (isRoot ? writer : partWriter).writeValue(generator, value);
         }
         return json.toString();
     }
 
     @Override
     @Nullable
-    T parse(String json) {
-        return reader.readValue(json);
+    T parse(String json, boolean isExact) {
+        return (isExact ? exactReader : reader).readValue(json);
+    }
+
+    @Override
+    MapperView view(Class<?> type) {
+        return Jackson3Views.of(mapper, type);
+    }
+
+    @Override
+    Stream<String> path(Exception failure) {
+        return failure instanceof JacksonException located
+                ? located.getPath().stream().map(JacksonException.Reference::getPropertyName)
+                : Stream.empty();
     }
 
     @Override
@@ -100,12 +124,30 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         }
     }
 
-    private static final class NoClassValues extends ValueDeserializerModifier {
+    /** Refuses properties of the type {@code Class}, and notes the {@link #beans}. */
+    private final class TypeCheck extends ValueDeserializerModifier {
         @Override
         public ValueDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
             check(bean.getBeanClass());
+            if (deserializer instanceof BeanDeserializer properties) {
+                ValueInstantiator creator = properties.getValueInstantiator();
+                beans.put(
+                        bean.getBeanClass(),
+                        creator.canCreateUsingDefault()
+                                || creator.canCreateFromObjectWith()
+                                || creator.canCreateUsingDelegate());
+            }
             return deserializer;
+        }
+
+        @Override
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config, BeanDescription.Supplier bean, BeanDeserializerBuilder builder) {
+            if (builder.getBuildMethod() != null) {
+                beans.put(builder.getBuildMethod().getRawReturnType(), true);
+            }
+            return builder;
         }
 
         @Override

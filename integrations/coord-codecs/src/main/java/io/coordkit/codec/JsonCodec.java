@@ -1,27 +1,51 @@
 package io.coordkit.codec;
 
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.internal.ExactReader;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The part of a JSON codec that is the same for Jackson 2 and 3. It uses the classes of neither. */
-abstract class JsonCodec<T> implements Codec<T> {
+abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
     static final String NO_CLASS_NAMES = "A codec never reads the name of a class from data. For subtypes, use"
             + " @JsonTypeInfo(use = Id.NAME) with @JsonSubTypes";
 
+    private static final String REMEDY = "Give it a getter and an exact type, or mark it transient or @JsonIgnore";
+    private static final Logger log = LoggerFactory.getLogger(JsonCodec.class);
     private static final Codec<String> UTF_8 = Codec.text();
 
     private final String typeName;
+    private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
+
+    /** The classes that the mapper reads property by property, and whether it can create them. */
+    final Map<Class<?>, Boolean> beans = new ConcurrentHashMap<>();
 
     JsonCodec(Type type) {
         this.typeName = type.getTypeName();
     }
 
-    /** Returns the value's JSON, with {@link SortedJson#SET} at the start of each set. */
-    abstract String print(T value) throws IOException;
+    /**
+     * Returns the value's JSON, with {@link SortedJson#SET} at the start of each set.
+     *
+     * @param isRoot whether to write it as the codec's type; otherwise it is written as its own class
+     */
+    abstract String print(Object value, boolean isRoot) throws IOException;
 
-    abstract @Nullable T parse(String json) throws IOException;
+    /** @param isExact whether a number with a point or an exponent is refused for an integer */
+    abstract @Nullable T parse(String json, boolean isExact) throws IOException;
+
+    abstract MapperView view(Class<?> type) throws IOException;
+
+    /** Returns the names of the members in which the mapper has failed, from the outside in. */
+    abstract Stream<String> path(Exception failure);
 
     /** Says why {@link #parse} has failed, without any text from the data. */
     abstract String reason(Exception failure);
@@ -30,24 +54,83 @@ abstract class JsonCodec<T> implements Codec<T> {
     public final byte[] write(T value) {
         String json;
         try {
-            json = SortedJson.of(print(value));
+            json = SortedJson.of(print(value, true));
         } catch (IOException | RuntimeException e) {
-            throw new IllegalArgumentException(typeName + " cannot be written as JSON; see the cause", e);
+            throw new IllegalArgumentException(
+                    typeName + " cannot be written as JSON" + where(path(e)) + "; see the cause", e);
         }
         if (json.equals("null")) {
             throw new IllegalArgumentException(typeName + " cannot be written, because its JSON is null");
         }
+        Optional<String> lost = loss(value, json);
+        if (lost.isPresent()) {
+            throw new IllegalArgumentException("JSON would change " + lost.get() + " (in " + typeName + "). " + REMEDY);
+        }
         return UTF_8.write(json);
+    }
+
+    private Optional<String> loss(T value, String json) {
+        T copy;
+        try {
+            copy = read(json, false);
+        } catch (IOException e) { // a receiver may have another class, so a sender need not be able to read its own
+            return UnwrittenFields.withData(this, value).map(DataField::toString);
+        }
+        return RoundTrip.difference(this, value, copy).or(() -> emptyObject(copy, json));
+    }
+
+    private Optional<String> emptyObject(T value, String json) {
+        return json.contains("{}")
+                ? UnwrittenFields.ofEmptyObject(this, value).map(DataField::toString)
+                : Optional.empty();
+    }
+
+    @Override
+    public final T readExactly(byte[] bytes) throws IOException {
+        String json = UTF_8.read(bytes);
+        T value;
+        try {
+            value = read(json, true);
+        } catch (IOException e) {
+            value = read(json, false);
+            requireNoFractionLost(json);
+        }
+        Optional<String> refusal =
+                JsonTokens.rounded(json, show(value)).map(path -> "a number would be rounded" + where(path.stream()));
+        if (refusal.isEmpty()) {
+            refusal = emptyObject(value, json).map(field -> field + " is never written. " + REMEDY);
+        }
+        if (refusal.isPresent()) {
+            throw unreadable(refusal.get());
+        }
+        return value;
+    }
+
+    @Override
+    public final boolean hasAllProperties(byte[] bytes) throws IOException {
+        return JsonTokens.names(print(read(bytes), true)).containsAll(JsonTokens.names(UTF_8.read(bytes)));
+    }
+
+    /** Jackson would refuse 19.0 for an integer too. */
+    private void requireNoFractionLost(String json) throws IOException {
+        try {
+            parse(JsonTokens.normalized(json), true);
+        } catch (IOException | RuntimeException e) {
+            throw unreadable("a number would lose its fraction" + where(path(e)));
+        }
     }
 
     @Override
     public final T read(byte[] bytes) throws IOException {
-        String json = UTF_8.read(bytes);
+        return read(UTF_8.read(bytes), false);
+    }
+
+    private T read(String json, boolean isExact) throws IOException {
         T value;
         try {
-            value = json.isBlank() || json.strip().equals("null") ? null : parse(json);
+            value = json.isBlank() || json.strip().equals("null") ? null : parse(json, isExact);
         } catch (IOException | RuntimeException e) {
-            throw unreadable(reason(e));
+            throw unreadable(reason(e) + where(path(e)));
         }
         if (value == null) {
             throw unreadable("it is empty or null");
@@ -63,10 +146,50 @@ abstract class JsonCodec<T> implements Codec<T> {
     /** Lets the mapper examine the type now, so that a wrong definition fails before the first transaction. */
     final Codec<T> checked() {
         try {
-            parse("null");
-            return this;
+            parse("null", false);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("Jackson cannot read " + typeName + ": " + e.getMessage(), e);
+        }
+        beans.forEach(this::warn);
+        return this;
+    }
+
+    /** Does not refuse, because the application must still start, and cancel what it has stored with this type. */
+    private void warn(Class<?> type, boolean canCreate) {
+        ClassLayout layout = layout(type);
+        if (!canCreate && !layout.hasOwnFormat()) {
+            log.warn("The codec for {} cannot read what it writes: {}", typeName, cannotCreate(type));
+        }
+        for (DataField field : layout.unwritten()) {
+            log.warn(
+                    "The codec for {} does not write {}, and refuses values that lose it. {}", typeName, field, REMEDY);
+        }
+    }
+
+    /** Names only declared properties, because the keys of maps are data. */
+    private String where(Stream<String> path) {
+        String names = path.filter(name -> beans.keySet().stream()
+                        .anyMatch(type -> layout(type).names().contains(name)))
+                .collect(Collectors.joining("."));
+        return names.isEmpty() ? "" : " (property '" + names + "')";
+    }
+
+    final ClassLayout layout(Class<?> type) {
+        return layouts.computeIfAbsent(type, same -> {
+            try {
+                return ClassLayout.of(type, ClassLayout.isOfJdk(type) ? MapperView.OPAQUE : view(type));
+            } catch (IOException | RuntimeException e) { // the mapper may never have to write this class
+                return ClassLayout.of(type, MapperView.OPAQUE);
+            }
+        });
+    }
+
+    /** Returns the sorted JSON of any object, for comparisons. Empty if the mapper cannot write it. */
+    final String show(Object value) {
+        try {
+            return SortedJson.of(print(value, false));
+        } catch (IOException | RuntimeException e) {
+            return "";
         }
     }
 

@@ -8,6 +8,7 @@ import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
 
 /** Each class works on a class path that has only its own library. */
 class OptionalLibrariesTest {
@@ -43,7 +44,7 @@ class OptionalLibrariesTest {
 
     private static void roundTrip(Class<?> factory, String type, byte[] bytes, String... libraryClasses)
             throws Exception {
-        List<URL> path = new ArrayList<>(List.of(location(factory), location(Codec.class)));
+        List<URL> path = new ArrayList<>(List.of(location(factory), location(Codec.class), location(Logger.class)));
         for (String name : libraryClasses) {
             path.add(location(Class.forName(name)));
         }
