@@ -28,7 +28,12 @@ public interface SagaRun {
      */
     SagaStatus await(Duration maxWait) throws InterruptedException;
 
-    /** Returns the stored result of a step, also after its compensation. Empty if the step has stored none. */
+    /**
+     * Returns the stored result of a step, also after its compensation. Empty if the step has stored none.
+     *
+     * @throws IllegalStateException if the step belongs to another version than this saga, unless the saga's own
+     *     version is registered and reads the same value
+     */
     <R> Optional<R> result(SagaStep<?, R> step);
 
     /**

@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * <p>A saga's id has 1 to 64 printable ASCII characters without spaces. A start with the id of a stored saga starts
  * nothing, and returns that saga. If its name or its input differs, the start throws an
- * {@link IllegalArgumentException}. An id becomes free when the retention of its finished saga is over.
+ * {@link IllegalArgumentException}. Inputs are compared with the codec of the stored saga's version. An id becomes free
+ * when the retention of its finished saga is over.
  *
  * <p>The methods throw an {@link IllegalStateException} after {@link #close}, or for a definition that is not
  * registered. If they throw a {@link io.coordkit.BackendUnreachableException}, repeat the call with the same arguments.

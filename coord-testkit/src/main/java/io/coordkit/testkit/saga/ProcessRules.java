@@ -21,7 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** The rules of {@link SagaContract} for operators, for several processes, and for long times. */
-abstract class ProcessRules extends SagaFixture {
+abstract class ProcessRules extends ValueRules {
     private static final Duration SHORT = Duration.ofSeconds(1);
 
     final boolean retry(Sagas sagas) {

@@ -5,9 +5,9 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
-import io.coordkit.saga.SagaContext;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -32,7 +32,7 @@ final class LocalSteps {
     @FunctionalInterface
     interface Code {
         /** Returns the change that records its work. */
-        SagaChange run(SagaContext.Local step) throws Exception;
+        SagaChange run(Connection connection) throws Exception;
     }
 
     /** The saga has changed since this process read it. Rolls the step back. */
@@ -63,7 +63,7 @@ final class LocalSteps {
             }
             return isChanged;
         });
-        SagaChange change = local.lend(connection -> call(code, new StepScope.InTransaction(row, connection)));
+        SagaChange change = local.lend(connection -> call(code, connection));
         local.last(() -> {
             if (!table.write(sql, change)) {
                 throw new Overtaken(row);
@@ -72,9 +72,9 @@ final class LocalSteps {
         return change;
     }
 
-    private static SagaChange call(Code code, SagaContext.Local step) throws SQLException {
+    private static SagaChange call(Code code, Connection connection) throws SQLException {
         try {
-            return code.run(step);
+            return code.run(connection);
         } catch (SQLException | RuntimeException e) {
             throw e;
         } catch (Exception e) {

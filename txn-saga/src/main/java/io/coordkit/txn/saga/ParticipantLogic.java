@@ -8,6 +8,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.internal.Values;
 import io.coordkit.txn.spi.BranchReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,7 +42,7 @@ record ParticipantLogic<Q, R>(
     Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
         Q request;
         try {
-            request = type.request().read(call.request().toByteArray());
+            request = Values.readNew(type.request(), call.request().toByteArray());
         } catch (IOException e) {
             throw unsupported(call + " has a request that cannot be read: " + e.getMessage());
         }
@@ -52,8 +53,8 @@ record ParticipantLogic<Q, R>(
                 lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
         try {
             return type.result()
-                    .map(codec -> Payload.of(codec.write(
-                            result.orElseThrow(() -> new IllegalStateException("the action returned null")))));
+                    .map(codec -> Payload.of(Values.writeReadable(
+                            codec, result.orElseThrow(() -> new IllegalStateException("the action returned null")))));
         } catch (RuntimeException e) {
             throw unsupported(call + " is rolled back, because its result cannot be stored: " + e.getMessage()
                     + ". Correct the action or its codec");

@@ -76,7 +76,7 @@ record RunHandle(
 
     @Override
     public <R> Optional<R> result(SagaStep<?, R> step) {
-        return StepResults.read(status(), step);
+        return new StoredVersion(status(), engine.plans).result(step);
     }
 
     @Override

@@ -11,9 +11,9 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.Values;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         SagaRow row = newRow(plan, definition, id, input);
         StepPool pool = plan.pools().get(0);
         if (!pool.tryEnter(false)) {
-            SagaRun waiting = handle(row, insert(row), null);
+            SagaRun waiting = handle(row, input, insert(row), null);
             pool.callWhenFree();
             return waiting;
         }
@@ -82,7 +82,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         row.calledMs = row.canBeginEarly() ? 0 : SagaRow.NEVER;
         SagaRun run = null;
         try {
-            run = handle(row, insert(row), task);
+            run = handle(row, input, insert(row), task);
             return run;
         } finally {
             if (run != null && run.isNew()) {
@@ -127,7 +127,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
                 transaction,
                 "The start of saga '" + id + "'",
                 sql -> engine.store.sagas().insertInTransaction(sql, row));
-        return handle(row, stored, null);
+        return handle(row, input, stored, null);
     }
 
     private SagaPlan<?> planOf(Saga<?> definition) {
@@ -143,7 +143,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private static <I> SagaRow newRow(SagaPlan<?> plan, Saga<I> definition, String id, I input) {
-        byte[] bytes = definition.input().write(Objects.requireNonNull(input, "input"));
+        byte[] bytes = Values.writeReadable(definition.input(), Objects.requireNonNull(input, "input"));
         if (bytes.length > Payload.MAX_BYTES) {
             throw new IllegalArgumentException(
                     "The input of a saga may take 1 MiB, but has " + bytes.length + " bytes");
@@ -152,15 +152,12 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     /** The version may differ, because a start may be repeated after an upgrade. */
-    private SagaRun handle(SagaRow wanted, SagaRow stored, @Nullable SagaTask task) {
+    private SagaRun handle(SagaRow wanted, Object input, SagaRow stored, @Nullable SagaTask task) {
         if (stored.start.run().equals(wanted.start.run())) {
             engine.reports.started(wanted);
             return new RunHandle(engine, wanted.id(), wanted.start.run(), true, task);
         }
-        if (!stored.name().equals(wanted.name()) || !Arrays.equals(stored.input, wanted.input)) {
-            throw new IllegalArgumentException(stored + " was started with another "
-                    + (stored.name().equals(wanted.name()) ? "input" : "definition") + ". Give each saga its own id");
-        }
+        new StoredVersion(stored, engine.plans).requireSameStart(wanted, input);
         return handle(stored);
     }
 

@@ -16,6 +16,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.Values;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;
@@ -41,6 +42,7 @@ final class StepAttempt<I> {
     private final SagaEngine engine;
     private final Saga<I> saga;
     private final SagaRow row;
+    private final StoredVersion stored;
     private boolean isCompensation;
     private String outcome = "done";
 
@@ -48,6 +50,7 @@ final class StepAttempt<I> {
         this.engine = engine;
         this.saga = saga;
         this.row = row;
+        this.stored = new StoredVersion(row, engine.plans);
         this.isCompensation = row.isCompensating();
     }
 
@@ -67,7 +70,7 @@ final class StepAttempt<I> {
                             SagaRow.Attention.KEY_FORGOTTEN,
                             "The outcome of a call is unknown, and the service may have forgotten its key. A repeat"
                                     + " could take effect twice. Check the service first, for key "
-                                    + new StepScope.WithKey(row, row.done > row.stepNo).key()));
+                                    + new StepScope.WithKey(stored, row.done > row.stepNo).key()));
         }
         long began = System.nanoTime();
         try {
@@ -89,7 +92,8 @@ final class StepAttempt<I> {
 
     private <J, R> Optional<SagaChange> call(SagaStep<J, R> step) throws Exception {
         if (step.code() instanceof StepCode.Local<J, R> local) {
-            return Optional.of(engine.localSteps.run(row, scope -> local(step, local, scope)));
+            return Optional.of(engine.localSteps.run(
+                    row, connection -> local(step, local, new StepScope.InTransaction(stored, connection))));
         }
         return engine.store(
                 step.code() instanceof StepCode.Outside<J, R> outside
@@ -111,12 +115,27 @@ final class StepAttempt<I> {
     private <J, R> SagaChange outside(SagaStep<J, R> step, StepCode.Outside<J, R> code) throws Exception {
         // Without an answer, only the repeated action tells whether there is something to undo.
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
-        StepScope.WithKey scope = new StepScope.WithKey(row, isCompensation);
+        StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
         if (!isCompensation) {
-            return acted(StepResults.encode(step, code.action().run(scope, input())));
+            return actedOutside(step, code, code.action().run(scope, input()));
         }
         compensate(step, code.undo(), scope);
         return new SagaChange(row).undone();
+    }
+
+    /** The call has taken effect even if its result cannot be stored. An aborted saga then undoes it at once. */
+    private <J, R> SagaChange actedOutside(SagaStep<J, R> step, StepCode.Outside<J, R> code, @Nullable R result)
+            throws Exception {
+        try {
+            return acted(StepResults.encode(step, result));
+        } catch (RuntimeException e) {
+            if (!row.isCompensating() || result == null) {
+                throw new TxnException("The call has taken effect, but its result is refused: " + LogText.brief(e), e);
+            }
+            isCompensation = true;
+            Objects.requireNonNull(code.undo()).run(new StepScope.WithKey(stored, true), input(), result);
+            return new SagaChange(row).undone();
+        }
     }
 
     @SuppressWarnings("NullAway") // The result is null only where the interface says so.
@@ -136,7 +155,7 @@ final class StepAttempt<I> {
             requireDone(type.name(), answer(type.name(), endpoint.compensate(call), engine.options.callTimeout()));
             return new SagaChange(row).undone();
         }
-        Payload request = Payload.of(type.request().write(code.request().apply(new StepScope(row), input())));
+        Payload request = Payload.of(type.request().write(code.request().apply(new StepScope(stored), input())));
         call = call.withRequest(request).withForwardOnly(row.current().role() == StepList.Role.THEN);
         TryReply reply = answer(type.name(), endpoint.act(call), engine.options.callTimeout());
         if (reply.reply() instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.BUSINESS) {
@@ -146,12 +165,17 @@ final class StepAttempt<I> {
         if (type.result().isEmpty()) {
             return acted(null);
         }
-        return acted(reply.result()
+        byte[] result = reply.result()
                 .orElseThrow(() -> new TxnException(
                         "Participant '" + type.name()
                                 + "' has sent no result. Give both sides the same ParticipantType",
                         null))
-                .toByteArray());
+                .toByteArray();
+        StepResults.decode(
+                bytes -> Values.readNew(type.result().get(), bytes),
+                result.clone(),
+                "Participant '" + type.name() + "' has acted, but its result");
+        return acted(result);
     }
 
     /** Waits for the answer of a participant. Throws a {@link TxnException} if there is none. */

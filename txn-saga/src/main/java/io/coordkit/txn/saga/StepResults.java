@@ -2,8 +2,9 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.saga.SagaStep;
-import io.coordkit.txn.Codec;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.PayloadReader;
+import io.coordkit.txn.internal.Values;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -32,24 +33,31 @@ final class StepResults {
                 .array();
     }
 
-    /** Returns the result of a step; empty if the row has none. */
+    /** Returns the result of a step of the saga's own version; empty if the row has none. */
     static <R> Optional<R> read(SagaRow row, SagaStep<?, R> step) {
+        return step.result()
+                .flatMap(codec -> bytes(row, step)
+                        .map(bytes -> decode(codec, bytes, "The result of step '" + step.name() + "'")));
+    }
+
+    /** Returns the stored bytes of the step with this name; empty if the row has none. */
+    static Optional<byte[]> bytes(SagaRow row, SagaStep<?, ?> step) {
         int wanted = row.start.steps().indexOf(step.name());
         ByteBuffer results = ByteBuffer.wrap(row.results);
-        while (step.result().isPresent() && results.hasRemaining()) {
+        while (results.hasRemaining()) {
             int index = results.get();
             int length = results.getInt();
             if (index == wanted) {
                 byte[] bytes = new byte[length];
                 results.get(bytes);
-                return Optional.of(decode(step.result().get(), bytes, "The result of step '" + step.name() + "'"));
+                return Optional.of(bytes);
             }
             results.position(results.position() + length);
         }
         return Optional.empty();
     }
 
-    static <T> T decode(Codec<T> codec, byte[] bytes, String what) {
+    static <T> T decode(PayloadReader<T> codec, byte[] bytes, String what) {
         try {
             return codec.read(bytes);
         } catch (IOException e) {
@@ -65,6 +73,6 @@ final class StepResults {
         if (result == null) {
             throw new IllegalArgumentException("The action returned null, but its step has a result");
         }
-        return step.result().get().write(result);
+        return Values.writeReadable(step.result().get(), result);
     }
 }

@@ -9,9 +9,11 @@ import java.util.UUID;
 /** What the code of one step sees of its saga. Immutable. */
 class StepScope implements SagaContext {
     final SagaRow row;
+    private final StoredVersion stored;
 
-    StepScope(SagaRow row) {
-        this.row = row;
+    StepScope(StoredVersion stored) {
+        this.row = stored.row();
+        this.stored = stored;
     }
 
     @Override
@@ -21,7 +23,7 @@ class StepScope implements SagaContext {
 
     @Override
     public <R> R result(SagaStep<?, R> earlier) {
-        return StepResults.read(row, earlier)
+        return stored.result(earlier)
                 .filter(result -> row.start.steps().indexOf(earlier.name()) < row.stepNo)
                 .orElseThrow(() ->
                         new IllegalArgumentException("Step '" + row.current().name() + "' asks for the result of '"
@@ -32,8 +34,8 @@ class StepScope implements SagaContext {
     static final class InTransaction extends StepScope implements SagaContext.Local {
         private final Connection connection;
 
-        InTransaction(SagaRow row, Connection connection) {
-            super(row);
+        InTransaction(StoredVersion stored, Connection connection) {
+            super(stored);
             this.connection = connection;
         }
 
@@ -47,8 +49,8 @@ class StepScope implements SagaContext {
     static final class WithKey extends StepScope implements SagaContext.Outside {
         private final boolean isCompensation;
 
-        WithKey(SagaRow row, boolean isCompensation) {
-            super(row);
+        WithKey(StoredVersion stored, boolean isCompensation) {
+            super(stored);
             this.isCompensation = isCompensation;
         }
 

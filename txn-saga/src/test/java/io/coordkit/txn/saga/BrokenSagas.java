@@ -8,6 +8,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
 import io.coordkit.saga.internal.StepCode;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
@@ -124,14 +125,19 @@ final class BrokenSagas {
         });
     }
 
-    @SuppressWarnings("unchecked") // All sagas of the contract have a text as their input.
+    @SuppressWarnings("unchecked") // The type of the input does not matter here.
     private Saga<?> changeOnce(Saga<?> saga) {
         return definitions.computeIfAbsent(saga, same -> change((Saga<String>) saga));
     }
 
     private Saga<String> change(Saga<String> saga) {
         int version = fault == SagaFault.G13_IGNORES_THE_VERSION ? 1 : saga.version();
-        Saga<String> changed = Saga.named(saga.name(), version, saga.input());
+        Codec<String> input = switch (fault) {
+            case G18_READS_NO_INPUT_BACK -> Codec.of(saga.input()::write, bytes -> "");
+            case G19_READS_INPUTS_WITH_ONE_CODEC -> Codec.of(saga.input()::write, Codec.text());
+            default -> saga.input();
+        };
+        Saga<String> changed = Saga.named(saga.name(), version, input);
         for (SagaStep<? super String, ?> step : saga.steps()) {
             int afterReversible = changed.steps().size() - saga.reversibleSteps();
             boolean isPivot = afterReversible == 0 && saga.hasPivot();

@@ -8,7 +8,9 @@ import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.spi.BranchReply;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -82,5 +84,47 @@ class H2SagaGuardTest extends GuardCases {
         assertThatThrownBy(() -> builder.threads(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.retention(Duration.ofMinutes(9))).hasMessageContaining("10 minutes");
         assertThatThrownBy(() -> builder.schema("missing").open()).hasMessageContaining("does not exist");
+    }
+
+    @Test
+    void aValueThatWouldChange_refusesANewAction_butNoCompensation() throws Exception {
+        SagaCall stored = call(run, "stored");
+        SagaCall fresh = call(run, "fresh");
+        get(participant().act(stored));
+        Codec<byte[]> unreadable = Codec.of(bytes -> bytes, bytes -> {
+            throw new IOException("only writes");
+        });
+        try (SagaEndpoint strict = guarded(ParticipantType.of("stock", new OnlyStored(), Codec.bytes()))
+                        .open();
+                SagaEndpoint faulty = guarded(ParticipantType.of("stock", Codec.text(), unreadable))
+                        .open()) {
+            assertRefused(get(strict.act(fresh)).reply(), BranchReply.Code.UNSUPPORTED);
+            assertRefused(get(faulty.act(fresh)).reply(), BranchReply.Code.UNSUPPORTED);
+            assertThat(effects(fresh)).isEmpty();
+            assertThat(get(strict.compensate(stored))).isEqualTo(new BranchReply.Done());
+        }
+    }
+
+    /** Reads every text, but refuses it as a new value. */
+    private static final class OnlyStored implements Codec<String>, ExactReader<String> {
+        @Override
+        public byte[] write(String text) {
+            return Codec.text().write(text);
+        }
+
+        @Override
+        public String read(byte[] bytes) throws IOException {
+            return Codec.text().read(bytes);
+        }
+
+        @Override
+        public String readExactly(byte[] bytes) throws IOException {
+            throw new IOException("it would change");
+        }
+
+        @Override
+        public boolean hasAllProperties(byte[] bytes) {
+            return true;
+        }
     }
 }

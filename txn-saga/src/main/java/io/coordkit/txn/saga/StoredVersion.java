@@ -1,0 +1,126 @@
+package io.coordkit.txn.saga;
+
+import io.coordkit.saga.SagaStep;
+import io.coordkit.saga.internal.StepCode;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.internal.ExactReader;
+import io.coordkit.txn.internal.Values;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads and compares the bytes of a stored saga by the definition of its own version. After an upgrade, callers may
+ * bring the steps and inputs of another version, whose codecs would read other values from the same bytes.
+ *
+ * @param plans the registered definitions, by their key
+ */
+record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
+
+    /** Returns the result of a step; empty if the row has none. Throws if the step could misread the result. */
+    <R> Optional<R> result(SagaStep<?, R> step) {
+        Optional<byte[]> bytes = StepResults.bytes(row, step);
+        if (bytes.isPresent() && step.result().isPresent() && !mayRead(step, bytes.get())) {
+            throw new IllegalStateException(started() + ", and the given step '" + step.name() + "' could misread its"
+                    + " result. Register that version, and pass its step. status().version() tells the version");
+        }
+        return StepResults.read(row, step);
+    }
+
+    private <R> boolean mayRead(SagaStep<?, R> step, byte[] bytes) {
+        Codec<R> given = step.result().orElseThrow();
+        SagaPlan<?> own = plans.get(row.start.plan());
+        if (own != null) {
+            return own.saga()
+                    .steps()
+                    .get(own.steps().indexOf(step.name()))
+                    .result()
+                    .filter(codec ->
+                            codec.equals(given) || holds(() -> isSame(codec, bytes, given.read(bytes.clone()))))
+                    .isPresent();
+        }
+        boolean isOfOtherVersion = plans.values().stream()
+                .anyMatch(plan -> plan.saga().name().equals(row.name())
+                        && plan.saga().steps().contains(step));
+        // Without a definition, only the bytes can show another version. A participant writes them in its own way.
+        return !isOfOtherVersion
+                && (step.code() instanceof StepCode.Remote || holds(() -> mayHaveWritten(given, bytes)));
+    }
+
+    /** A codec that writes other bytes each time, for example to encrypt them, may have written any bytes. */
+    private static <R> boolean mayHaveWritten(Codec<R> codec, byte[] bytes) throws IOException {
+        R value = Values.readNew(codec, bytes.clone());
+        if (codec instanceof ExactReader<?> exact) {
+            return exact.hasAllProperties(bytes);
+        }
+        byte[] again = codec.write(value);
+        return Arrays.equals(again, bytes) || !Arrays.equals(again, codec.write(value));
+    }
+
+    /**
+     * Throws an {@link IllegalArgumentException} unless a start repeats the start of the stored saga.
+     *
+     * @param wanted the row that the start would have stored for the input
+     */
+    void requireSameStart(SagaRow wanted, Object input) {
+        boolean hasSameName = row.name().equals(wanted.name());
+        boolean hasSameBytes = Arrays.equals(row.input, wanted.input);
+        if (!hasSameName || (row.version() == wanted.version() && !hasSameBytes)) {
+            throw new IllegalArgumentException(row + " was started with another "
+                    + (hasSameName ? "input" : "definition") + ". Give each saga its own id");
+        }
+        SagaPlan<?> own = plans.get(row.start.plan());
+        boolean isSame = (own == null || row.version() == wanted.version())
+                ? hasSameBytes
+                : holds(() -> isSameInput(own.saga().input(), input, wanted.input));
+        if (!isSame) {
+            throw new IllegalArgumentException(started()
+                    + (own == null
+                            ? ". Register that version, so that the inputs can be compared"
+                            : ", for which this is another input")
+                    + ". If this start is a repeat, get the saga by find(id). With a new id, it would run twice");
+        }
+    }
+
+    /** Converts an input of another type to the stored version. The class of a list does not tell its type. */
+    private boolean isSameInput(Codec<?> own, Object input, byte[] written) throws IOException {
+        Class<?> type = input.getClass();
+        if (own.read(row.input.clone()).getClass() == type && type.getTypeParameters().length == 0) {
+            return isSame(own, row.input, input);
+        }
+        return holds(() -> isSame(own, row.input, input)) || isSame(own, row.input, Values.readNew(own, written));
+    }
+
+    /** Compares bytes unless they differ at each write, because {@code equals} may be missing or see only an id. */
+    @SuppressWarnings("unchecked") // The class is checked.
+    private static <T> boolean isSame(Codec<T> own, byte[] stored, Object other) throws IOException {
+        T value = own.read(stored.clone());
+        boolean isEqual = value.equals(other);
+        if (!isEqual && value.getClass() != other.getClass()) {
+            return false;
+        }
+        byte[] bytes = own.write(value);
+        byte[] others = own.write((T) other);
+        return Arrays.equals(others, stored)
+                || Arrays.equals(others, bytes)
+                || (isEqual && !Arrays.equals(bytes, own.write(value)));
+    }
+
+    private interface Comparison {
+        boolean run() throws IOException;
+    }
+
+    /** A codec may fail in any way on the bytes or the objects of another version. */
+    private static boolean holds(Comparison comparison) {
+        try {
+            return comparison.run();
+        } catch (IOException | RuntimeException e) {
+            return false;
+        }
+    }
+
+    private String started() {
+        return "Saga '" + row.id() + "' was started with version " + row.version() + " of '" + row.name() + "'";
+    }
+}
