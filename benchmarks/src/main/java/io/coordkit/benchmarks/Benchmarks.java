@@ -65,6 +65,9 @@ public final class Benchmarks {
         if (isChosen(chosen, TccRates.class)) {
             show(tables, TccRates.measure()::print);
         }
+        if (isChosen(chosen, OverloadTable.class)) {
+            show(tables, OverloadTable.measure()::print);
+        }
         if (isNamed(chosen, "SeataTable")) {
             show(tables, SeataTable.measure()::print);
         }

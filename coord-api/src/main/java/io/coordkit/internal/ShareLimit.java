@@ -6,7 +6,7 @@ import java.util.function.IntSupplier;
  * How many calls may run at once under {@link Shares}. Immutable.
  *
  * @param shared the places that every kind of work may take
- * @param reserved further places. A kind gets one only while it runs fewer calls than are free
+ * @param reserved further places, for kinds that run few calls
  * @param extra further places while calls are stalled, at most one for each kind
  * @param mostPerKind how many places one kind can get while its calls are stalled
  * @param connectionsInUse that many stalled calls may be waiting in the database, so they bring their kind no places
@@ -27,7 +27,12 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
         return new ShareLimit(places - reserved, reserved, 0, places - reserved, () -> 0);
     }
 
-    /** The default for calls that hold a connection. While calls are stalled, up to three other kinds get a place. */
+    /** A limit for a queue with only one kind of work, which needs no reserve. */
+    public static ShareLimit forOneKind(int places) {
+        return new ShareLimit(places, 0, 0, places, () -> 0);
+    }
+
+    /** The default for the steps of sagas. While calls are stalled, up to three other kinds get a place. */
     public static ShareLimit withExtras(int places) {
         return new ShareLimit(places, 0, Math.min(MOST_EXTRA, (places + 1) / 2), places, () -> 0);
     }

@@ -48,6 +48,11 @@ public final class SharedPool {
         return true;
     }
 
+    /** Runs a short task after a delay, unless the pool has ended by then. */
+    public void after(Duration delay, Runnable task) {
+        timer.schedule(delay, task);
+    }
+
     /** The number of tasks of this kind that wait. */
     public int waiting(Object kind) {
         return shares.waiting(kind);

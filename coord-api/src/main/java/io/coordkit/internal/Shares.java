@@ -112,6 +112,9 @@ public final class Shares {
         if (free > 0) {
             return kind.running < Math.min(limit.mostPerKind(), limit.sharedWith(kind.stalled - connectionsInUse));
         }
+        if (free == 0 && limit.reserved() == 1) {
+            return kind.running < limit.shared(); // two kinds may use all places together
+        }
         return kind.running < free + limit.reserved()
                 || (kind.running == 0 && free + Math.min(limit.extra(), stalled) > 0);
     }

@@ -17,7 +17,7 @@ public enum AbortCode {
     /** The transaction was not decided before its deadline. */
     TIMED_OUT("timed-out"),
     /**
-     * Other transactions were in the way. Too many calls were running, or a participant's rows stayed locked, until the
+     * Other transactions were in the way. Too many calls were waiting, or a participant's rows stayed locked until the
      * deadline. Or a database of a two-phase commit rolled back because of a deadlock or a serialization failure. Run
      * the work again, with a new global id.
      */

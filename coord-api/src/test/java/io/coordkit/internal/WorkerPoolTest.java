@@ -2,7 +2,11 @@ package io.coordkit.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,6 +30,26 @@ class WorkerPoolTest {
                 workers.execute(done::countDown);
             }
             assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            workers.shutdownNow();
+        }
+    }
+
+    @Test
+    void idleThreadsAreUsedFirst_andBusyOnesDelayNoTask() throws Exception {
+        ThreadPoolExecutor workers = new WorkerPool(8, Integer.MAX_VALUE, Thread::new);
+        try {
+            for (int i = 0; i < 26; i++) {
+                Thread used = workers.submit(Thread::currentThread).get();
+                while (used.getState() != Thread.State.TIMED_WAITING) {
+                    Thread.onSpinWait();
+                }
+            }
+            assertThat(workers.getLargestPoolSize()).isEqualTo(1);
+
+            CyclicBarrier together = new CyclicBarrier(8);
+            Callable<Integer> meet = () -> together.await(20, TimeUnit.SECONDS);
+            assertThat(workers.invokeAll(Collections.nCopies(800, meet))).allSatisfy(Future::get);
         } finally {
             workers.shutdownNow();
         }

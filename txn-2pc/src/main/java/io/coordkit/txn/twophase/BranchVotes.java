@@ -1,8 +1,11 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -13,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * works, both calls get the same answer. Thread-safe.
  */
 final class BranchVotes implements AutoCloseable {
-    private static final int QUEUE = 10_000;
+
     private static final int CANCELS_REMEMBERED = 10_000;
 
     private final ParticipantPreparation<?> work;
@@ -31,7 +32,7 @@ final class BranchVotes implements AutoCloseable {
      * The threads that run the branches' work. Commits and rollbacks have threads of their own: work may wait for a
      * free connection, and only a commit or rollback frees one.
      */
-    private final ThreadPoolExecutor threads;
+    private final SharedPool threads;
 
     private final ConcurrentMap<BranchName, Vote> pending = new ConcurrentHashMap<>();
 
@@ -54,7 +55,7 @@ final class BranchVotes implements AutoCloseable {
     BranchVotes(String database, ParticipantPreparation<?> work, Set<String> homes, int atOnce) {
         this.work = work;
         this.homes = Set.copyOf(homes);
-        this.threads = Threads.ofOpener().pool("coordkit-xa-try-" + database, atOnce, QUEUE);
+        this.threads = new SharedPool(Threads.ofOpener(), "coordkit-xa-try-" + database, ShareLimit.forOneKind(atOnce));
     }
 
     /** Whether the branch's work is still running, so that the branch has not voted yet. */
@@ -96,10 +97,8 @@ final class BranchVotes implements AutoCloseable {
                     ? other.reply().copy()
                     : CompletableFuture.completedStage(other.branch().refuse(call, difference));
         }
-        CompletionStage<BranchReply> vote = isTooLate(call)
-                ? CompletableFuture.completedStage(new BranchReply.Refused(
-                        BranchReply.Code.LATE_TRY, call + " came after the branch was cancelled"))
-                : start(call, holds);
+        CompletionStage<BranchReply> vote =
+                isTooLate(call) ? CompletableFuture.completedStage(late(call)) : start(call, holds);
         vote.whenComplete((value, failure) -> {
             pending.remove(name);
             if (failure == null) {
@@ -116,19 +115,24 @@ final class BranchVotes implements AutoCloseable {
     }
 
     private CompletionStage<BranchReply> start(BranchCall call, @Nullable MultiHold holds) {
-        try {
-            return CompletableFuture.supplyAsync(() -> work.vote(call, holds), threads);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedStage(new TxnException(
-                    "Participant '" + call.participant() + "' is overloaded: " + QUEUE + " branches"
-                            + " wait for a thread",
-                    e));
-        }
+        CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
+        CompletionStage<BranchReply> vote = hasTurn.thenApply(mayRun -> {
+            if (isTooLate(call)) {
+                return late(call);
+            }
+            return mayRun ? work.vote(call, holds) : Conflicts.overload(call);
+        });
+        QueuedCall.of(call).enqueue(threads, this, hasTurn);
+        return vote;
+    }
+
+    private static BranchReply late(BranchCall call) {
+        return new BranchReply.Refused(BranchReply.Code.LATE_TRY, call + " came after the branch was cancelled");
     }
 
     /** Accepts no more calls. Work that was accepted before still runs. */
     @Override
     public void close() {
-        threads.shutdown();
+        threads.shutDown();
     }
 }

@@ -18,8 +18,8 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Builds a {@link GuardedSagaParticipant}. By default, the participant has 8 threads, and keeps the rows of ended sagas
- * for 8 days. Not thread-safe.
+ * Builds a {@link GuardedSagaParticipant}. By default, the participant has up to 8 threads, and keeps the rows of ended
+ * sagas for 8 days. Not thread-safe.
  */
 public final class GuardedSagaParticipantBuilder {
 
@@ -28,7 +28,7 @@ public final class GuardedSagaParticipantBuilder {
 
     private final DataSource dataSource;
     private final ParticipantLogic<?, ?> logic;
-    private ShareLimit threads = ShareLimit.withExtras(8);
+    private Optional<ShareLimit> threads = Optional.empty();
     private Duration retention = Duration.ofDays(8);
     private Optional<String> schema = Optional.empty();
 
@@ -57,7 +57,7 @@ public final class GuardedSagaParticipantBuilder {
         if (newThreads < 1) {
             throw new IllegalArgumentException("a participant needs 1 or more threads, was " + newThreads);
         }
-        threads = ShareLimit.exactly(newThreads);
+        threads = Optional.of(ShareLimit.exactly(newThreads));
         return this;
     }
 
@@ -97,8 +97,9 @@ public final class GuardedSagaParticipantBuilder {
         Lane database = runner.lane();
         GuardTable table = new GuardTable(found.dialect(), found.table(), logic.name());
         Guard guard = new Guard(table, runner, logic, retention);
+        ShareLimit limit = threads.orElseGet(() -> ParticipantWorkers.limitOn(database));
         ParticipantWorkers workers = new ParticipantWorkers(
-                logic.name(), new SharedPool(client.threads(), "coordkit-saga-participant", threads), true);
+                logic.name(), () -> new SharedPool(client.threads(), "coordkit-saga-participant", limit), true);
         GuardPurge purge = new GuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class GuardedParticipantBuilder<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
-    private static final int DEFAULT_THREADS = 8;
     private static final Duration MIN_TTL = Duration.ofMillis(10);
     private static final Duration MIN_RETENTION = Duration.ofMinutes(1);
     private static final Duration MAX_TTL = Duration.ofDays(1);
@@ -85,7 +85,7 @@ public final class GuardedParticipantBuilder<P> {
 
     /**
      * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
-     * as busy. Without this setting, the participant starts further threads while calls hang; see {@code
+     * as busy. The default depends on the pool, and on calls that hang; see {@code
      * docs/overload.md}.
      *
      * @param newThreads 1 or greater
@@ -197,12 +197,15 @@ public final class GuardedParticipantBuilder<P> {
                     + " but not both");
         }
         SqlClient client = new SqlClient(dataSource, "The participant's database");
-        ShareLimit limit = threads.orElseGet(() -> opener.runsInTransaction()
-                ? ShareLimit.withExtras(DEFAULT_THREADS)
-                : ShareLimit.growing(
-                        DEFAULT_THREADS, client.lane(Lane.Use.STATEMENTS, Limits.MINUTE)::connectionsInUse));
+        Lane database = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
+        Optional<ShareLimit> chosen = threads;
+        Supplier<ShareLimit> limit = () -> chosen.orElseGet(() -> opener.runsInTransaction()
+                ? ParticipantWorkers.limitOn(database)
+                : ShareLimit.growing(ParticipantWorkers.DEFAULT_THREADS, database::connectionsInUse));
         ParticipantWorkers workers = new ParticipantWorkers(
-                name, new SharedPool(client.threads(), "coordkit-participant", limit), opener.runsInTransaction());
+                name,
+                () -> new SharedPool(client.threads(), "coordkit-participant", limit.get()),
+                opener.runsInTransaction());
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
         Branches branches;
         try {
@@ -213,9 +216,13 @@ public final class GuardedParticipantBuilder<P> {
             workers.close();
             throw e;
         }
-        log.info("Participant '{}' uses up to {} connections at the same time", name, limit.usual());
-        TryLocks tryLocks =
-                locking == null ? null : new TryLocks(locking, client.threads(), limit.usual(), scheduler::nanoTime);
+        log.info(
+                "Participant '{}' uses up to {} connections at the same time",
+                name,
+                limit.get().usual());
+        TryLocks tryLocks = locking == null
+                ? null
+                : new TryLocks(locking, client.threads(), limit.get().usual(), scheduler::nanoTime);
         return new GuardedParticipant(branches, workers, scheduler, tryLocks);
     }
 }

@@ -41,18 +41,14 @@ public record Locking(LockClient client, Duration maxWait, Function<BranchCall, 
     }
 
     /**
-     * Acquires the locks of a try; returns null if it needs none.
+     * Acquires the locks of a try.
      *
      * @param queued how long the try has waited for a thread
      * @throws RefusedException if a lock stays busy, or the request cannot be locked
      * @throws TxnException if the store of the locks does not answer
      */
-    @Nullable
-    MultiHold acquire(BranchCall call, Duration queued) throws InterruptedException {
-        Collection<String> wanted = names.apply(call);
-        if (wanted.isEmpty()) {
-            return null;
-        }
+    MultiHold acquire(BranchCall call, Collection<String> wanted, Duration queued) throws InterruptedException {
+
         MultiLock locks = locks(call, wanted);
         try {
             Optional<MultiHold> holds =

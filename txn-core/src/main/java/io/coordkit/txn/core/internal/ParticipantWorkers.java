@@ -1,20 +1,24 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Shares;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.txn.TxnException;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
@@ -22,20 +26,43 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class ParticipantWorkers {
-    private static final int MAX_WAITING_PER_KIND = 10_000;
+    public static final int DEFAULT_THREADS = 8;
+    private static final Duration OUTSIDE_REPEAT_WAIT = Duration.ofSeconds(2);
 
-    private final SharedPool threads;
+    private final Supplier<SharedPool> opener;
     private final boolean callsLockTheirRow;
     private final WorkGate served;
     private final WorkGate ownTries;
     private final ConcurrentMap<Object, Job> jobs = new ConcurrentHashMap<>();
 
-    /** @param callsLockTheirRow whether a cancel would only wait for the running try of its branch */
-    public ParticipantWorkers(String participant, SharedPool threads, boolean callsLockTheirRow) {
-        this.threads = threads;
+    private @Nullable SharedPool threads;
+
+    /**
+     * @param opener runs at the first call, because the size of a connection pool is unknown before the start
+     * @param callsLockTheirRow whether a cancel would only wait for the running try of its branch
+     */
+    public ParticipantWorkers(String participant, Supplier<SharedPool> opener, boolean callsLockTheirRow) {
+        this.opener = opener;
         this.callsLockTheirRow = callsLockTheirRow;
         this.served = WorkGate.forStartedWork("Participant '" + participant + "'");
         this.ownTries = WorkGate.forCallers("Participant '" + participant + "'");
+    }
+
+    /**
+     * The default for calls that hold a connection. Calls that wait for a locked row must leave some to other parts.
+     */
+    public static ShareLimit limitOn(Lane database) {
+        int room = database.poolSize()
+                .map(size -> Math.max(2, size - (size > 4 ? 2 : 1)))
+                .orElse(DEFAULT_THREADS);
+        return ShareLimit.exactly(Math.min(DEFAULT_THREADS, room));
+    }
+
+    private synchronized SharedPool threads() {
+        if (threads == null) {
+            threads = opener.get();
+        }
+        return threads;
     }
 
     /** The gate of all calls except the application's own tries. */
@@ -56,13 +83,13 @@ public final class ParticipantWorkers {
     public CompletableFuture<TryReply> submit(WorkGate gate, QueuedCall call, Supplier<TryReply> work) {
         WorkGate.Pass pass = gate.tryEnter().orElse(null);
         if (pass == null) {
-            return CompletableFuture.failedFuture(closed(call));
+            return CompletableFuture.failedFuture(call.closed());
         }
         Job job = new Job(call, pass, work);
         Job same = jobs.putIfAbsent(call.key(), job);
         if (same != null) {
             pass.close();
-            return same.answer.copy();
+            return answerOf(same);
         }
         Job undone = call.undoes().map(jobs::get).orElse(null);
         if (undone != null && !undone.end(undone::cancelled) && callsLockTheirRow) {
@@ -71,6 +98,19 @@ public final class ParticipantWorkers {
             job.enqueue();
         }
         return job.answer.copy();
+    }
+
+    /** Nothing limits the time of an outside call, so its repeat must not keep the coordinator's permit for long. */
+    private CompletableFuture<TryReply> answerOf(Job earlier) {
+        CompletableFuture<TryReply> answer = earlier.answer.copy();
+        if (!callsLockTheirRow) {
+            threads()
+                    .after(
+                            OUTSIDE_REPEAT_WAIT,
+                            () -> answer.completeExceptionally(new ParticipantBusyException(
+                                    earlier.call + ": an earlier call of this branch is still running", null)));
+        }
+        return answer;
     }
 
     private final class Job {
@@ -87,19 +127,15 @@ public final class ParticipantWorkers {
         }
 
         void enqueue() {
-            if (threads.waiting(call.kind()) >= MAX_WAITING_PER_KIND) {
-                end(call::turnAway);
-            } else if (!threads.execute(call.kind(), () -> end(this::run), call.maxWait(), () -> end(call::turnAway))) {
-                end(() -> {
-                    throw closed(call);
-                });
-            }
+            CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
+            var unused = hasTurn.whenComplete((mayRun, closed) -> end(() -> hasTurn.join() ? run() : call.turnAway()));
+            call.enqueue(threads(), call.kind(), hasTurn);
         }
 
         private TryReply run() {
             return pass.run(() -> {
                 if (pass.isExpired()) {
-                    throw closed(call);
+                    throw call.closed();
                 }
                 return work.get();
             });
@@ -128,13 +164,9 @@ public final class ParticipantWorkers {
         }
     }
 
-    private static TxnException closed(Object call) {
-        return new TxnException(call + ": the participant is closed", null);
-    }
-
     /** Closes as {@link WorkGate} describes. */
     public void close() {
         WorkGate.close(List.of(served, ownTries), WorkGate.GRACE);
-        threads.shutDown();
+        threads().shutDown();
     }
 }

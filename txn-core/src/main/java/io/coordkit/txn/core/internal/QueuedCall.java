@@ -1,8 +1,10 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Shares;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
@@ -13,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * How a call to a participant waits for a thread or a permit. Only new work is turned away: tries and actions. Work
@@ -24,6 +27,8 @@ import java.util.Set;
  * @param undoes the key of the try or the action that this call undoes
  */
 public record QueuedCall(Object call, Object kind, Object key, Optional<Object> undoes, Duration maxWait) {
+    private static final int MAX_WAITING = 10_000;
+
     /** Repeats of confirms and cancels have a share of their own, because they are likely to hang again. */
     private static final String REPEAT = "repeat";
 
@@ -89,6 +94,24 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
     public static QueuedCall forgetting(List<String> runs) {
         return new QueuedCall(
                 "The end of " + runs.size() + " sagas", "forget", Set.copyOf(runs), Optional.empty(), Shares.NO_LIMIT);
+    }
+
+    /**
+     * Completes {@code hasTurn} with true on one of the threads, or with false if the call is turned away. Add the work
+     * to that future first, so that it runs on that thread.
+     *
+     * @param share the kind of work in this pool
+     */
+    public void enqueue(SharedPool threads, Object share, CompletableFuture<Boolean> hasTurn) {
+        if (threads.waiting(share) >= MAX_WAITING) {
+            hasTurn.complete(false);
+        } else if (!threads.execute(share, () -> hasTurn.complete(true), maxWait, () -> hasTurn.complete(false))) {
+            hasTurn.completeExceptionally(closed());
+        }
+    }
+
+    TxnException closed() {
+        return new TxnException(call + ": the participant is closed", null);
     }
 
     /** Refuses a try, so that its caller hears "busy" at once. Every other call fails, and is repeated. */

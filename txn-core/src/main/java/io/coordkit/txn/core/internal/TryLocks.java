@@ -1,8 +1,9 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.BranchIdentity;
@@ -11,29 +12,35 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds locks around the tries of a participant. A try waits for its locks on other threads than those of the steps. So
- * it keeps no connection meanwhile, and delays no confirm or cancel. Thread-safe.
+ * it keeps no connection meanwhile, and delays no confirm or cancel. The tries for the same locks get one share of
+ * these threads, so a busy lock stops no tries for other locks. Thread-safe.
  */
 public final class TryLocks implements AutoCloseable {
     /** Threads that wait for locks cost little, so there are more of them than of threads for steps. */
     private static final int WAITERS_PER_STEP = 4;
 
-    private static final int MAX_QUEUE = 10_000;
+    private static final int MAX_WAITERS = 10_000;
+
+    /** The kind of work that computes the names of the locks. That is code of the application, and may block. */
+    private static final String NAMING = "naming";
 
     private final Locking locking;
-    private final ThreadPoolExecutor waiters;
+    private final SharedPool waiters;
+    private final Set<Thread> acquiring = ConcurrentHashMap.newKeySet();
     private final LongSupplier nanos;
+    private volatile boolean isClosed;
 
     /** A repeated try shares the answer of the running one. Otherwise it would wait for that one's locks. */
     private final ConcurrentMap<SameTry, CompletableFuture<TryReply>> running = new ConcurrentHashMap<>();
@@ -53,8 +60,8 @@ public final class TryLocks implements AutoCloseable {
      */
     public TryLocks(Locking locking, Threads threads, int steps, LongSupplier nanos) {
         this.locking = locking;
-        this.waiters = threads.pool(
-                "coordkit-participant-locks", (int) Math.min(MAX_QUEUE, (long) WAITERS_PER_STEP * steps), MAX_QUEUE);
+        this.waiters = new SharedPool(threads, "coordkit-participant-locks", ShareLimit.exactly((int)
+                Math.min(MAX_WAITERS, (long) WAITERS_PER_STEP * steps)));
         this.nanos = nanos;
     }
 
@@ -79,32 +86,44 @@ public final class TryLocks implements AutoCloseable {
 
     private CompletableFuture<TryReply> submit(BranchCall call, LockedTry step) {
         long arrived = nanos.getAsLong();
-        try {
-            return CompletableFuture.supplyAsync(() -> lockAndStart(call, step, arrived), waiters)
-                    .thenCompose(Function.identity());
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    waiters.isShutdown()
-                            ? closed(call, e)
-                            : new ParticipantBusyException(call + ": too many tries wait for their locks", e));
-        }
+        return inShare(call, NAMING, () -> {
+            List<String> wanted = List.copyOf(locking.names().apply(call));
+            if (wanted.isEmpty()) {
+                return step.start(null);
+            }
+            Supplier<CompletionStage<TryReply>> locked = () -> lockAndStart(call, wanted, step, arrived);
+            return waiters.continueAs(wanted) ? locked.get() : inShare(call, wanted, locked);
+        });
     }
 
-    private CompletionStage<TryReply> lockAndStart(BranchCall call, LockedTry step, long arrived) {
-        if (waiters.isShutdown()) {
-            throw closed(call, null);
-        }
+    private CompletableFuture<TryReply> inShare(
+            BranchCall call, Object kind, Supplier<CompletionStage<TryReply>> work) {
+        CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
+
+        CompletableFuture<TryReply> reply = hasTurn.thenCompose(mayRun -> {
+            try {
+                return mayRun ? work.get() : CompletableFuture.completedStage(TryReply.of(Conflicts.overload(call)));
+            } catch (RefusedException e) {
+                return CompletableFuture.completedStage(TryReply.of(e.toReply()));
+            }
+        });
+        QueuedCall.of(call).enqueue(waiters, kind, hasTurn);
+        return reply;
+    }
+
+    private CompletionStage<TryReply> lockAndStart(BranchCall call, List<String> wanted, LockedTry step, long arrived) {
         MultiHold holds;
+        acquiring.add(Thread.currentThread());
         try {
-            holds = locking.acquire(call, Duration.ofNanos(nanos.getAsLong() - arrived));
-        } catch (RefusedException e) {
-            return CompletableFuture.completedFuture(TryReply.of(e.toReply()));
+            if (isClosed) {
+                throw closed(call, null);
+            }
+            holds = locking.acquire(call, wanted, Duration.ofNanos(nanos.getAsLong() - arrived));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw closed(call, e);
-        }
-        if (holds == null) {
-            return step.start(null);
+        } finally {
+            acquiring.remove(Thread.currentThread());
         }
         // Inside a stage, so that the locks are also released if the start throws.
         return CompletableFuture.completedFuture(holds)
@@ -122,6 +141,8 @@ public final class TryLocks implements AutoCloseable {
      */
     @Override
     public void close() {
-        waiters.shutdownNow().forEach(Runnable::run); // each of them fails at once
+        isClosed = true;
+        waiters.shutDown();
+        acquiring.forEach(Thread::interrupt);
     }
 }
