@@ -42,6 +42,9 @@ public final class Shares {
     private static final Duration CHECK_EVERY = Duration.ofMillis(100);
     private static final int SHORTER_IN_OVERLOAD = 5;
 
+    /** So the backlog of other kinds shrinks with a tenth of the places, and does not stop the new work for seconds. */
+    private static final Duration FADING_PER_CHECK = CHECK_EVERY.dividedBy(10);
+
     private final ShareLimit limit;
     private final Scheduler timer;
 
@@ -62,8 +65,15 @@ public final class Shares {
         boolean hasMaxWaits;
         OptionalLong lastTurnedAway = OptionalLong.empty();
 
+        /** The part of the wait that overload has cut off. It still counts for the order, and fades. */
+        long headStart;
+
         Kind(Object name) {
             this.name = name;
+        }
+
+        long firstSince() {
+            return queue.element().since() - headStart;
         }
     }
 
@@ -140,8 +150,7 @@ public final class Shares {
             if (kind.running == 0) {
                 return kind;
             }
-            if (oldest == null
-                    || kind.queue.element().since() - oldest.queue.element().since() < 0) {
+            if (oldest == null || kind.firstSince() - oldest.firstSince() < 0) {
                 oldest = kind;
             }
         }
@@ -173,6 +182,7 @@ public final class Shares {
     }
 
     private void turnAway(Kind kind, long now, List<Runnable> callbacks) {
+        kind.headStart = Math.max(0, kind.headStart - FADING_PER_CHECK.toNanos());
         for (int left = kind.queue.size(); left > 0; left--) {
             Request request = kind.queue.remove();
             boolean isOverloaded =
@@ -180,6 +190,9 @@ public final class Shares {
             if (now - request.since() < request.maxWait() / (isOverloaded ? SHORTER_IN_OVERLOAD : 1)) {
                 kind.queue.add(request);
             } else {
+                if (!isOverloaded) {
+                    kind.headStart = request.maxWait() - request.maxWait() / SHORTER_IN_OVERLOAD;
+                }
                 kind.lastTurnedAway = OptionalLong.of(now);
                 waiting--;
                 callbacks.add(request.turnedAway());

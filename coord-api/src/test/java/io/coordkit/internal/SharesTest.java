@@ -15,6 +15,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class SharesTest {
         timer.advance(Duration.ofMinutes(1));
         assertThat(counts("locked", "healthy", "third")).containsExactly(7, 1, 0);
 
+        places("healthy").remove().close();
         places("healthy").remove().close();
 
         assertThat(places("third")).as("a backlog does not keep the last place").hasSize(1);
@@ -76,14 +78,17 @@ class SharesTest {
         Shares shares = new Shares(ShareLimit.exactly(8), timer);
         AtomicInteger ended = new AtomicInteger();
         List<Long> refusedAfter = new ArrayList<>();
+        int[] triesPerTenSeconds = new int[8];
         for (int tick = -400; tick < 1_000; tick++) {
             if (tick == 0) {
                 ended.set(0);
                 refusedAfter.clear();
             }
             long now = timer.nanoTime();
-            Runnable confirm =
-                    () -> shares.request("confirm", Shares.NO_LIMIT, working(ended::incrementAndGet), () -> {});
+            Runnable confirm = () -> {
+                triesPerTenSeconds[(int) Duration.ofNanos(timer.nanoTime()).toSeconds() / 10]++;
+                shares.request("confirm", Shares.NO_LIMIT, working(ended::incrementAndGet), () -> {});
+            };
             for (int i = 0; i < load; i++) {
                 shares.request("try", MAX_WAIT, working(confirm), () -> refusedAfter.add(timer.nanoTime() - now));
             }
@@ -91,6 +96,9 @@ class SharesTest {
         }
 
         assertThat(ended).hasValueGreaterThan(900);
+        assertThat(IntStream.of(triesPerTenSeconds).limit(7))
+                .as("also when the overload begins")
+                .allMatch(tries -> tries >= 170);
         assertThat(refusedAfter.size()).isBetween(950 * (load - 1), 1_100 * (load - 1));
         assertThat(refusedAfter)
                 .allMatch(nanos -> nanos <= Duration.ofMillis(1_100).toNanos());

@@ -9,6 +9,7 @@ import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.Conflicts;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.Values;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -77,7 +78,7 @@ final class ParticipantPreparation<P> {
     /** Refuses a payload that cannot be read, because every repetition would fail again. */
     static <P> P read(PayloadReader<P> reader, BranchCall call) {
         try {
-            return reader.read(call.payload().toByteArray());
+            return Values.readNew(reader, call.payload().toByteArray());
         } catch (IOException e) {
             throw new RefusedException(
                     BranchReply.Code.UNSUPPORTED, call + " has an unreadable payload: " + e.getMessage());
