@@ -3,6 +3,7 @@ package io.coordkit.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.CoordkitServers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.springframework.boot.SpringBootVersion;
 
 /** Runs all {@link Rules} for each place, stack and database, and prints the matrix. The six places run at the same time. */
 @CoordkitServers
@@ -44,8 +46,13 @@ class RunnerContractTest {
 
     @TestFactory
     Stream<DynamicTest> contract() {
-        return Stream.of(Server.values())
-                .flatMap(server -> Stream.of(Stack.values()).flatMap(stack -> tests(stack, server)));
+        return Stream.of(Server.values()).flatMap(server -> stacks(server).flatMap(stack -> tests(stack, server)));
+    }
+
+    /** Spring Boot 3 repeats the matrix, so the databases divide the stacks between them, except at full size. */
+    private static Stream<Stack> stacks(Server server) {
+        int step = SpringBootVersion.getVersion().startsWith("3.") ? Server.values().length : 1;
+        return TestSize.everyNth(step, server, List.of(Stack.values())).stream();
     }
 
     /** The rules share two applications, because two rules close theirs. */
