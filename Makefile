@@ -23,14 +23,15 @@ test: ## run the linter and all tests on one server of each kind; MODULE=lock-re
 	scripts/install-test-servers
 	scripts/run-tests --lint $(MODULE)
 
-conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md
-	scripts/conformance
+conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; CONFORMANCE=--short leaves out repetitions
+	scripts/conformance $(CONFORMANCE)
 
-soak: ## run everything at full size and with new seeds, then make faults; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
+soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
 	scripts/install-test-servers --soak
 	scripts/run-tests $(SOAK) -Dcoordkit.full=true -Dtest.jvm= -Dtest.excludedGroups='conformance|faults'
 	$(if $(SOAK),,scripts/run-tests integrations/coord-spring-boot-starter -Dboot=4.1)
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
+	$(if $(SOAK),,$(MAKE) conformance)
 
 faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M per lock, and print the table of docs/contributors/guarantees.md; SERVERS=containers uses containers
 	scripts/install-test-servers

@@ -78,7 +78,7 @@ class LockProofsSelfTest {
 
     /** In all current JDKs, a virtual thread that blocks in a class initializer is pinned. */
     @Test
-    @Tag("contract")
+    @Tag("virtual-threads")
     void L39_seesPinnedThreads() throws Exception {
         ThreadStarter starter = ThreadStarter.ofThisJava();
         if (!starter.isVirtual()) {

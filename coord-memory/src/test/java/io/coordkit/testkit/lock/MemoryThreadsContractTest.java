@@ -9,9 +9,11 @@ import io.coordkit.lock.spi.LockBackend;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("virtual-threads")
 class MemoryThreadsContractTest extends LockThreadsContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = BaseLine.ofThreads();

@@ -22,7 +22,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Locked methods with {@code spring.threads.virtual.enabled}. Java 17 has no such threads, so this also runs later. */
-@Tag("contract")
+@Tag("virtual-threads")
 class VirtualThreadsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int CALLS = 200;

@@ -4,8 +4,10 @@ import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.LockThreadsContract;
 import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("virtual-threads")
 class PostgreSqlThreadsContractTest extends LockThreadsContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestDatabase.baseLine(Servers.shared()::postgreSql);

@@ -16,9 +16,11 @@ import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("virtual-threads")
 class ZooKeeperThreadsContractTest extends LockThreadsContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = ZooKeeperResidue.baseLine(
