@@ -24,19 +24,20 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers a participant more orders than it can serve, with default settings. Its outside service takes 500 ms for each
- * call, so its 8 threads can try and confirm 8 orders a second. Orders arrive at a fixed rate, whatever their answers
- * are.
+ * Offers a participant more orders than it can serve, with default settings. Its outside service has 4 workers, which
+ * take 250 ms for a call. So it can try and confirm 8 orders a second. Orders arrive at a fixed rate, whatever their
+ * answers are.
  */
 final class OverloadTable {
     private static final ParticipantType<String, String> CARD = ParticipantType.of("card", Codec.text(), Codec.text());
-    private static final Duration CALL = Duration.ofMillis(500);
+    private static final Duration CALL = Duration.ofMillis(250);
     private static final int CAPACITY = 8;
     private static final int WARM_UP_SECONDS = 15;
     private static final int SECONDS = 20;
@@ -125,22 +126,32 @@ final class OverloadTable {
 
     private static final class Provider implements OutsideSteps<String, String> {
         private final AtomicInteger cancels = new AtomicInteger();
+        private final Semaphore workers = new Semaphore(4, true);
+
+        private void serve() throws InterruptedException {
+            workers.acquire();
+            try {
+                TimeUnit.MILLISECONDS.sleep(CALL.toMillis());
+            } finally {
+                workers.release();
+            }
+        }
 
         @Override
         public String onTry(OutsideCall call, String cents) throws InterruptedException {
-            Thread.sleep(CALL.toMillis());
+            serve();
             return call.key();
         }
 
         @Override
         public void onConfirm(OutsideCall call, String cents, @Nullable String id) throws InterruptedException {
-            Thread.sleep(CALL.toMillis());
+            serve();
         }
 
         @Override
         public void onCancel(OutsideCall call, String cents, @Nullable String id) throws InterruptedException {
             cancels.incrementAndGet();
-            Thread.sleep(CALL.toMillis());
+            serve();
         }
     }
 

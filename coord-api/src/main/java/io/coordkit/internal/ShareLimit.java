@@ -8,7 +8,7 @@ import java.util.function.IntSupplier;
  * @param shared the places that every kind of work may take
  * @param reserved further places, for kinds that run few calls
  * @param extra further places while calls are stalled, at most one for each kind
- * @param mostPerKind how many places one kind can get while its calls are stalled
+ * @param mostPerKind how many places one kind can get while its calls hang
  * @param connectionsInUse that many stalled calls may be waiting in the database, so they bring their kind no places
  */
 public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, IntSupplier connectionsInUse) {
@@ -17,7 +17,7 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
     private static final int PLACES_PER_RESERVED = 8;
 
     /** With this factor, a hundred calls that hang have all begun after two stall times. */
-    private static final int PLACES_PER_STALLED = 4;
+    private static final int PLACES_PER_HANGING = 4;
 
     /**
      * A limit that is never exceeded, as for a number that the user has set. One or two places are too few to share.
@@ -38,8 +38,8 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
     }
 
     /**
-     * The default for calls to other services, which cost only a thread. Stalled calls bring more places, up to 128 for
-     * one kind and twice as many for all.
+     * The default for calls to other services, which cost only a thread. Calls that hang bring more places, up to 128
+     * for one kind and twice as many for all.
      */
     public static ShareLimit growing(int places, IntSupplier connectionsInUse) {
         return new ShareLimit(places, 0, MOST_EXTRA, MOST_PER_KIND, connectionsInUse);
@@ -59,8 +59,8 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
         return mostPerKind > shared ? 2 * mostPerKind : shared;
     }
 
-    /** The number of shared places while that many calls are stalled outside the database. */
-    int sharedWith(int stalled) {
-        return (int) Math.min(mostShared(), shared + (long) PLACES_PER_STALLED * Math.max(0, stalled));
+    /** The number of shared places while that many calls hang outside the database. */
+    int sharedWith(int hanging) {
+        return (int) Math.min(mostShared(), shared + (long) PLACES_PER_HANGING * Math.max(0, hanging));
     }
 }

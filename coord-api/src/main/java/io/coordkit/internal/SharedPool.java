@@ -72,6 +72,14 @@ public final class SharedPool {
         return next.isPresent();
     }
 
+    /** Tells the pool of this thread that the service has answered the task's call, and so does not hang. */
+    public static void answered() {
+        Worker worker = CURRENT.get();
+        if (worker != null) {
+            worker.place.answered();
+        }
+    }
+
     private void start(Shares.Place place, Runnable task) {
         Worker worker = CURRENT.get();
         if (worker != null && worker.task == null) { // this thread has just freed the place

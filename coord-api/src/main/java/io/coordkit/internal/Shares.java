@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * A free place goes to a kind that runs nothing, or else to the oldest request. So a backlog of confirms slows the new
  * tries down, but stops no other kind. A call that hangs cannot be ended from outside. After {@link #STALL}, it counts
- * as stalled, and the {@link ShareLimit} may grant further places.
+ * as stalled, and the {@link ShareLimit} may grant places to other kinds. It counts as hanging if it also takes three
+ * times as long as answers usually do. Only then may its own kind grow, because more calls would make a slow service
+ * slower.
  *
  * <h2>Overload</h2>
  *
@@ -42,8 +44,11 @@ public final class Shares {
     private static final Duration CHECK_EVERY = Duration.ofMillis(100);
     private static final int SHORTER_IN_OVERLOAD = 5;
 
-    /** So the backlog of other kinds shrinks with a tenth of the places, and does not stop the new work for seconds. */
-    private static final Duration FADING_PER_CHECK = CHECK_EVERY.dividedBy(10);
+    /** Work that can be turned away never counts as older than this. So no backlog of confirms grows behind tries. */
+    private static final Duration MOST_URGENT = Duration.ofMillis(500);
+
+    private static final int HANGS_AFTER_USUAL_TIMES = 3;
+    private static final int ANSWERS_IN_AVERAGE = 4;
 
     private final ShareLimit limit;
     private final Scheduler timer;
@@ -54,6 +59,8 @@ public final class Shares {
     private final Set<Place> taken = new HashSet<>();
     private int waiting;
     private int stalled;
+    private int hanging;
+    private long usualAnswerNanos;
     private int connectionsInUse;
     private boolean isWatched;
 
@@ -61,19 +68,21 @@ public final class Shares {
         final Object name;
         final Queue<Request> queue = new ArrayDeque<>();
         int running;
-        int stalled;
+        int hanging;
         boolean hasMaxWaits;
         OptionalLong lastTurnedAway = OptionalLong.empty();
-
-        /** The part of the wait that overload has cut off. It still counts for the order, and fades. */
-        long headStart;
 
         Kind(Object name) {
             this.name = name;
         }
 
-        long firstSince() {
-            return queue.element().since() - headStart;
+        /** How long the first request counts as having waited. */
+        long urgency(long now) {
+            Request first = queue.element();
+            long waited = now - first.since();
+            return first.maxWait() == NO_LIMIT.toNanos()
+                    ? waited
+                    : Math.min(waited, Math.min(MOST_URGENT.toNanos(), first.maxWait() / SHORTER_IN_OVERLOAD));
         }
     }
 
@@ -118,15 +127,19 @@ public final class Shares {
     }
 
     private boolean mayStart(Kind kind) {
-        int free = limit.sharedWith(stalled - connectionsInUse) - taken.size();
+        int free = limit.sharedWith(hanging - connectionsInUse) - taken.size();
         if (free > 0) {
-            return kind.running < Math.min(limit.mostPerKind(), limit.sharedWith(kind.stalled - connectionsInUse));
+            return kind.running < Math.min(limit.mostPerKind(), limit.sharedWith(kind.hanging - connectionsInUse));
         }
         if (free == 0 && limit.reserved() == 1) {
             return kind.running < limit.shared(); // two kinds may use all places together
         }
-        return kind.running < free + limit.reserved()
-                || (kind.running == 0 && free + Math.min(limit.extra(), stalled) > 0);
+        return kind.running < free + limit.reserved() || (kind.running == 0 && stalled > 0 && hasExtra());
+    }
+
+    /** A limit that has grown can shrink below the running calls, so only its upper end counts here. */
+    private boolean hasExtra() {
+        return limit.extra() > 0 && taken.size() < limit.most();
     }
 
     /** Gives away all places that are free, and returns the callbacks. */
@@ -142,6 +155,7 @@ public final class Shares {
     }
 
     private @Nullable Kind next() {
+        long now = timer.nanoTime();
         Kind oldest = null;
         for (Kind kind : kinds.values()) {
             if (kind.queue.isEmpty() || !mayStart(kind)) {
@@ -150,7 +164,7 @@ public final class Shares {
             if (kind.running == 0) {
                 return kind;
             }
-            if (oldest == null || kind.firstSince() - oldest.firstSince() < 0) {
+            if (oldest == null || kind.urgency(now) > oldest.urgency(now)) {
                 oldest = kind;
             }
         }
@@ -182,7 +196,7 @@ public final class Shares {
     }
 
     private void turnAway(Kind kind, long now, List<Runnable> callbacks) {
-        kind.headStart = Math.max(0, kind.headStart - FADING_PER_CHECK.toNanos());
+
         for (int left = kind.queue.size(); left > 0; left--) {
             Request request = kind.queue.remove();
             boolean isOverloaded =
@@ -190,9 +204,7 @@ public final class Shares {
             if (now - request.since() < request.maxWait() / (isOverloaded ? SHORTER_IN_OVERLOAD : 1)) {
                 kind.queue.add(request);
             } else {
-                if (!isOverloaded) {
-                    kind.headStart = request.maxWait() - request.maxWait() / SHORTER_IN_OVERLOAD;
-                }
+
                 kind.lastTurnedAway = OptionalLong.of(now);
                 waiting--;
                 callbacks.add(request.turnedAway());
@@ -210,8 +222,9 @@ public final class Shares {
     /** The right to run one call. */
     public final class Place implements AutoCloseable {
         private final Kind kind;
-        private final long since = timer.nanoTime();
+        private long since = timer.nanoTime();
         private boolean isStalled;
+        private boolean hangs;
 
         private Place(Kind kind) {
             this.kind = kind;
@@ -222,10 +235,25 @@ public final class Shares {
         }
 
         private void noteStall(long now) {
-            if (!isStalled && now - since >= STALL.toNanos()) {
-                isStalled = true;
-                kind.stalled++;
-                stalled++;
+            boolean isLate = now - since >= STALL.toNanos();
+            count(isLate, isLate && now - since >= HANGS_AFTER_USUAL_TIMES * usualAnswerNanos);
+        }
+
+        private void count(boolean isStalledNow, boolean hangsNow) {
+            stalled += Boolean.compare(isStalledNow, isStalled);
+            hanging += Boolean.compare(hangsNow, hangs);
+            kind.hanging += Boolean.compare(hangsNow, hangs);
+            isStalled = isStalledNow;
+            hangs = hangsNow;
+        }
+
+        /** Notes that the call has got a definite answer. A further call in this place counts its time from now. */
+        void answered() {
+            synchronized (Shares.this) {
+                long now = timer.nanoTime();
+                usualAnswerNanos += (now - since - usualAnswerNanos) / ANSWERS_IN_AVERAGE;
+                since = now;
+                count(false, false);
             }
         }
 
@@ -246,10 +274,7 @@ public final class Shares {
         private void leave() {
             if (taken.remove(this)) {
                 kind.running--;
-                if (isStalled) {
-                    kind.stalled--;
-                    stalled--;
-                }
+                count(false, false);
                 forgetIfIdle(kind);
             }
         }

@@ -71,6 +71,21 @@ class SharesTest {
         assertThat(places("healthy")).hasSizeBetween(1, 8);
     }
 
+    @Test
+    void aSlowServiceThatAnswers_getsNoMoreCalls() {
+        Shares shares = new Shares(ShareLimit.growing(8, () -> 0), timer);
+        ask(shares, "slow", 1_000);
+
+        for (int i = 0; i < 300; i++) { // it answers five calls a second, in their order
+            timer.advance(Duration.ofMillis(200));
+            try (Shares.Place oldest = places("slow").remove()) {
+                oldest.answered();
+            }
+        }
+
+        assertThat(places("slow")).hasSize(8);
+    }
+
     /** Each order has a try and a confirm of 200 ms, so the capacity is one order for each tick. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 10})

@@ -59,7 +59,12 @@ record ClassLayout(boolean hasOwnFormat, Set<String> names, List<DataField> fiel
                         || field.accessor() != null
                         || !Modifier.isPrivate(field.field().getModifiers()))
                 .toList();
-        // A getter of another name may write such a field.
+        // A getter of another name may write such a field. But one such as isValid() writes only a boolean.
+        if (hidden.stream().noneMatch(field -> boxed(field.field().getType()) == Boolean.class)) {
+            sources.values()
+                    .removeIf(source ->
+                            source instanceof Method getter && boxed(getter.getReturnType()) == Boolean.class);
+        }
         boolean mayBeWritten = !view.isBean()
                 || !exempt.containsAll(sources.keySet())
                 || view.members().stream()

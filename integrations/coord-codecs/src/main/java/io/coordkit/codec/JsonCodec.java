@@ -18,7 +18,8 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
     static final String NO_CLASS_NAMES = "A codec never reads the name of a class from data. For subtypes, use"
             + " @JsonTypeInfo(use = Id.NAME) with @JsonSubTypes";
 
-    private static final String REMEDY = "Give it a getter and an exact type, or mark it transient or @JsonIgnore";
+    private static final String REMEDY =
+            "Give it a getter or @JsonProperty and an exact type, or mark it transient or @JsonIgnore";
     private static final Logger log = LoggerFactory.getLogger(JsonCodec.class);
     private static final Codec<String> UTF_8 = Codec.text();
 

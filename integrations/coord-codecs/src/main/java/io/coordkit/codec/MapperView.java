@@ -35,6 +35,9 @@ record MapperView(
 
     /** @param isCustom whether the member is ignored, or has its own serializer, deserializer or converter */
     record Annotated(String name, Annotations annotations, boolean isCustom) {
+        /** Entities ignore these properties of Hibernate's proxies, which hold none of their data. */
+        private static final Set<String> OF_PROXIES = Set.of("hibernateLazyInitializer", "handler", "fieldHandler");
+
         /** Whether the application has excluded the member, or has chosen what remains of it. */
         boolean isExempt() {
             JsonProperty property = annotations.get(JsonProperty.class);
@@ -44,7 +47,7 @@ record MapperView(
                     || (property != null && property.access() == JsonProperty.Access.READ_ONLY)
                     || (property != null && property.access() == JsonProperty.Access.WRITE_ONLY)
                     || (format != null && !format.pattern().isEmpty())
-                    || (inner != null && inner.value().length > 0)
+                    || (inner != null && !OF_PROXIES.containsAll(List.of(inner.value())))
                     || Stream.of(JacksonInject.class, JsonBackReference.class, JsonFilter.class)
                             .anyMatch(type -> annotations.get(type) != null);
         }

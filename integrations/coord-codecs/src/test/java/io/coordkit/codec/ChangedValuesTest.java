@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
@@ -297,5 +298,40 @@ class ChangedValuesTest {
         assertThat(reader.hasAllProperties(json("'euros':15,'extras':{'a':1.50}")))
                 .isTrue();
         assertThat(reader.hasAllProperties(json("'cents':1500"))).isFalse();
+    }
+
+    record Entity(
+            @JsonIgnoreProperties({"hibernateLazyInitializer", "handler"})
+            NoGetters price,
+
+            java.util.Date day) {}
+
+    static final class WriteOnly {
+        private final long cents;
+
+        WriteOnly(long euros, long rest) {
+            cents = 100 * euros + rest;
+        }
+
+        long cents() {
+            return cents;
+        }
+
+        public boolean isValid() {
+            return true;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void habitsOfEntities_neitherHideALossNorCountAsOne(Jackson jackson) throws IOException {
+        Codec<Object> entities = jackson.codec(Entity.class);
+        Entity loaded = new Entity(null, new java.sql.Date(0));
+
+        assertThat(((Entity) entities.read(entities.write(loaded))).day()).hasSameTimeAs(loaded.day());
+        assertThatThrownBy(() -> entities.write(new Entity(noGetters(4200), null)))
+                .hasMessageContaining("'cents'");
+        assertThatThrownBy(() -> jackson.codec(WriteOnly.class).write(new WriteOnly(42, 0)))
+                .hasMessageContaining("'cents'");
     }
 }

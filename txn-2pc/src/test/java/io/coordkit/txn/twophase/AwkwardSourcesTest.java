@@ -132,7 +132,8 @@ class AwkwardSourcesTest {
                             + " PARTITION BY LIST (gid)",
                     "CREATE TABLE guard_old PARTITION OF coordkit_xa_guard FOR VALUES IN ('old')",
                     "CREATE TABLE guard_others PARTITION OF coordkit_xa_guard DEFAULT",
-                    "INSERT INTO coordkit_xa_guard VALUES ('old', '1', '', 0), ('recent', '1', '', 9000000000000)");
+                    "INSERT INTO coordkit_xa_guard (gid, branch, payload_hash, done_ms)"
+                            + " VALUES ('old', '1', '', 0), ('recent', '1', '', 9000000000000)");
             shop.open(TestShop.participant(XaDatabase.of("shop", shop.source()), (db, call, payload) -> {}));
             Patiently.await(
                     "the purge has run",

@@ -13,6 +13,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -77,17 +78,18 @@ final class BranchCaller {
                 releaseAfter(answer, reply, permit);
             }
         };
+        Object kind = List.of(call.operation(), attempt == 1);
         Shares shares = permits.computeIfAbsent(call.participant(), any -> new Shares(limit, threads.scheduler()));
         // Repeated calls come from the timer's thread, which must not be kept busy.
-        Optional<Shares.Place> free =
-                attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(QueuedCall.kind(call)) : Optional.empty();
+        Optional<Shares.Place> free = attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(kind) : Optional.empty();
         if (free.isPresent()) {
             made.accept(free.get());
             limit(answer, timeout, called);
         } else {
+            // A repeated try does not queue behind the new ones, because its participant may have reserved by now.
             shares.request(
-                    QueuedCall.kind(call),
-                    QueuedCall.maxWait(call, logClock.instant()),
+                    kind,
+                    attempt == 1 ? QueuedCall.maxWait(call, logClock.instant()) : Shares.NO_LIMIT,
                     permit -> {
                         limit(answer, timeout, called);
                         threads.onCallThread(call.participant(), () -> made.accept(permit));

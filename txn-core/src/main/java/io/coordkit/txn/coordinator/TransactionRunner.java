@@ -191,7 +191,7 @@ final class TransactionRunner {
                                 "An earlier run has committed transaction '" + gid + "' without a branch that this run"
                                         + " has called. Its calls had other participants, other requests or another"
                                         + " order. Only that run takes effect, so this one has no value. Use a new"
-                                        + " gid for different work",
+                                        + " gid only for different work",
                                 null));
     }
 

@@ -91,7 +91,7 @@ record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, Sta
      */
     void admit(BranchCall call) {
         if (difference.isForeign()) {
-            throw new OtherBranchException(call, branch, difference);
+            throw new OtherBranchException(call, this);
         }
         if (call.epoch() < epoch && !isLateRepeat(call)) {
             throw new RefusedException(
@@ -107,7 +107,7 @@ record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, Sta
         // cancel has the other payload too, and may come more than once.
         boolean isCancelled = state == State.CANCELLED && call.operation() == Operation.CANCEL;
         if (!isCancelled && difference == BranchIdentity.Difference.REQUEST) {
-            throw new OtherBranchException(call, branch, difference);
+            throw new OtherBranchException(call, this);
         }
     }
 }

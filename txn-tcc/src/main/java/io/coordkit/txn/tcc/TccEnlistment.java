@@ -18,6 +18,7 @@ import io.coordkit.txn.internal.Values;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +176,9 @@ final class TccEnlistment implements TccTransaction {
             return Optional.empty();
         }
         if (outcome instanceof Outcome.Aborted<Boolean> aborted) {
-            return failure instanceof TryFailedException && failure.equals(failedCall)
+            // A future wraps the failure of a call on another thread.
+            Throwable passedOn = failure instanceof CompletionException ? failure.getCause() : failure;
+            return passedOn instanceof TryFailedException && passedOn.equals(failedCall)
                     ? Optional.of(new Outcome.Aborted<>(gid(), aborted.reason()))
                     : Optional.empty();
         }

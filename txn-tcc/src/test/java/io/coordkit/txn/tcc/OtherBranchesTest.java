@@ -10,6 +10,7 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchCall;
@@ -111,6 +112,30 @@ class OtherBranchesTest {
         assertThat(inquiry.participant()).isEmpty();
         assertThat(inquiry.payloadHash()).isNotEmpty();
         assertConfirmedByInquiry();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void renamedParticipant_doesNotAcknowledgeTheCancelOfItsOpenReservation(Kind kind) {
+        try (BranchEndpoint before = open(kind, "own")) {
+            send(before, "shop", "stock", TRY);
+        }
+
+        assertThat(send(open(kind, "new-name"), "shop", "stock", CANCEL).toString())
+                .contains("Refused", "renamed");
+    }
+
+    @Test
+    void refusalOnAnotherThread_isAnAbort() throws Exception {
+        Tcc tcc = coordinator(call -> CompletableFuture.completedStage(
+                call.operation() == TRY ? new RefusedException("sold out").toReply() : DONE));
+        ParticipantType<String, Void> type = ParticipantType.of("own", Codec.text());
+
+        assertThat(tcc.begin("order")
+                        .timeout(PATIENCE)
+                        .run(tx -> CompletableFuture.supplyAsync(() -> tx.call(type, "book"))
+                                .join()))
+                .isInstanceOf(Outcome.Aborted.class);
     }
 
     @Test

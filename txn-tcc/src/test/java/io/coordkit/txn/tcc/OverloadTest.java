@@ -152,10 +152,10 @@ class OverloadTest {
         LockClient locks = closeLater(MemoryLocks.create().connect());
         closeLater(locks.mutex("lamp").acquire(SOON));
         BranchEndpoint stock = closeLater(guarded(h2(), STOCK, "SELECT 1")
-                .locking(locks, Duration.ofMinutes(5), List::of)
+                .locking(locks, Duration.ofMinutes(5), text -> List.of(text.split(" ")))
                 .open());
         for (int i = 0; i < STUCK; i++) {
-            var unused = send(stock, "stuck-" + i, Operation.TRY, "lamp");
+            var unused = send(stock, "stuck-" + i, Operation.TRY, "user-" + i + " lamp");
         }
 
         assertThat(send(stock, "healthy", Operation.TRY, "book"))

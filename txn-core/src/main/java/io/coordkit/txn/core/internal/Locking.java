@@ -61,6 +61,11 @@ public record Locking(LockClient client, Duration maxWait, Function<BranchCall, 
         }
     }
 
+    /** The refusal of a try that has waited too long behind other tries for locks. */
+    static BranchReply.Refused crowded() {
+        return new RefusedException(BUSY, "busy: too many tries wait for their locks").toReply();
+    }
+
     /**
      * Whether the try's coordinator has given up. If such tries waited too, one busy lock would let the queue grow
      * without end. The time in the queue also counts, because this machine's clock may be ahead of the log's.

@@ -137,7 +137,11 @@ public final class ParticipantWorkers {
                 if (pass.isExpired()) {
                     throw call.closed();
                 }
-                return work.get();
+                TryReply reply = work.get();
+                if (call.undoes().isEmpty()) { // under overload, most cancels have nothing to do
+                    SharedPool.answered();
+                }
+                return reply;
             });
         }
 

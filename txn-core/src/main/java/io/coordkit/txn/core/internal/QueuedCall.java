@@ -32,8 +32,8 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
     /** Repeats of confirms and cancels have a share of their own, because they are likely to hang again. */
     private static final String REPEAT = "repeat";
 
-    /** The participant's clock may be ahead of the log's. */
-    private static final Duration LEAST_WAIT = Duration.ofSeconds(1);
+    /** For a try whose deadline seems to have passed. The participant's clock may be ahead of the log's. */
+    private static final Duration WAIT_WITHOUT_CLOCK = Duration.ofSeconds(1);
 
     /** Half of the time for which a saga waits for an answer by default. */
     private static final Duration ACTION_WAIT = Duration.ofMillis(2_500);
@@ -57,7 +57,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
         return List.of(call.gid(), call.branch(), call.participant(), operation, call.origin(), call.payload());
     }
 
-    public static Object kind(BranchCall call) {
+    private static Object kind(BranchCall call) {
         return call.attempt() == 1 || isNewWork(call) ? call.operation() : REPEAT;
     }
 
@@ -67,7 +67,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
             return Shares.NO_LIMIT;
         }
         Duration left = Collections.min(List.of(Duration.between(now, call.deadline()), TxnProposal.MAX_TIMEOUT));
-        return Collections.max(List.of(Duration.ofMillis(left.toMillis() / 2), LEAST_WAIT));
+        return left.isNegative() ? WAIT_WITHOUT_CLOCK : Duration.ofMillis(left.toMillis() / 2);
     }
 
     private static boolean isNewWork(BranchCall call) {

@@ -12,7 +12,10 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds locks around the tries of a participant. A try waits for its locks on other threads than those of the steps. So
- * it keeps no connection meanwhile, and delays no confirm or cancel. The tries for the same locks get one share of
+ * it keeps no connection meanwhile, and delays no confirm or cancel. The tries for the same lock get one share of
  * these threads, so a busy lock stops no tries for other locks. Thread-safe.
  */
 public final class TryLocks implements AutoCloseable {
@@ -39,6 +42,10 @@ public final class TryLocks implements AutoCloseable {
     private final Locking locking;
     private final SharedPool waiters;
     private final Set<Thread> acquiring = ConcurrentHashMap.newKeySet();
+
+    /** For each lock, the number of unanswered tries that need it. */
+    private final Map<String, Integer> demand = new ConcurrentHashMap<>();
+
     private final LongSupplier nanos;
     private volatile boolean isClosed;
 
@@ -91,8 +98,12 @@ public final class TryLocks implements AutoCloseable {
             if (wanted.isEmpty()) {
                 return step.start(null);
             }
-            Supplier<CompletionStage<TryReply>> locked = () -> lockAndStart(call, wanted, step, arrived);
-            return waiters.continueAs(wanted) ? locked.get() : inShare(call, wanted, locked);
+            wanted.forEach(name -> demand.merge(name, 1, Integer::sum));
+            List<String> busiest =
+                    List.of(Collections.max(wanted, Comparator.comparing(name -> demand.getOrDefault(name, 0))));
+            return inShare(call, busiest, () -> lockAndStart(call, wanted, step, arrived))
+                    .whenComplete((reply, failure) -> wanted.forEach(
+                            name -> demand.computeIfPresent(name, (same, tries) -> tries == 1 ? null : tries - 1)));
         });
     }
 
@@ -102,12 +113,16 @@ public final class TryLocks implements AutoCloseable {
 
         CompletableFuture<TryReply> reply = hasTurn.thenCompose(mayRun -> {
             try {
-                return mayRun ? work.get() : CompletableFuture.completedStage(TryReply.of(Conflicts.overload(call)));
+                return mayRun ? work.get() : CompletableFuture.completedStage(TryReply.of(Locking.crowded()));
             } catch (RefusedException e) {
                 return CompletableFuture.completedStage(TryReply.of(e.toReply()));
             }
         });
-        QueuedCall.of(call).enqueue(waiters, kind, hasTurn);
+        if (!kind.equals(NAMING) && waiters.continueAs(kind)) {
+            hasTurn.complete(true);
+        } else {
+            QueuedCall.of(call).enqueue(waiters, kind, hasTurn);
+        }
         return reply;
     }
 
