@@ -2,7 +2,8 @@ package io.coordkit.txn;
 
 import io.coordkit.CoordException;
 import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.spi.TxnNames;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by a participant's business logic to refuse a try or a prepare, for example because a product is out of stock.
@@ -10,6 +11,7 @@ import io.coordkit.txn.spi.TxnNames;
  *
  * <p>The reason is for people. The caller of the transaction gets up to 500 characters of it, and may show them to
  * customers. The optional business code is for programs. The caller finds it in {@link AbortCause#businessCode}.
+ * Both often come from another service, so the refusal stands even if they are null or malformed.
  */
 public final class RefusedException extends CoordException {
     private static final long serialVersionUID = 1L;
@@ -22,19 +24,19 @@ public final class RefusedException extends CoordException {
      *
      * @param reason a sentence for people
      */
-    public RefusedException(String reason) {
+    public RefusedException(@Nullable String reason) {
         this(BranchReply.Code.BUSINESS, reason);
     }
 
     /**
      * Refuses for a business reason, with a code for the program that began the transaction.
      *
-     * @param businessCode such as {@code out-of-stock}: 1 to 23 ASCII letters, digits, hyphens and underscores
+     * @param businessCode such as {@code out-of-stock}: 1 to 23 ASCII letters, digits, hyphens and underscores. Any
+     *     other code is left out with a warning
      * @param reason a sentence for people
-     * @throws IllegalArgumentException if the code is malformed
      */
-    public RefusedException(String businessCode, String reason) {
-        this(BranchReply.Code.BUSINESS, TxnNames.businessCode(businessCode), reason);
+    public RefusedException(@Nullable String businessCode, @Nullable String reason) {
+        this(BranchReply.Code.BUSINESS, businessCode, reason);
     }
 
     /**
@@ -44,14 +46,14 @@ public final class RefusedException extends CoordException {
      * @param code the kind of refusal
      * @param reason a sentence for people
      */
-    public RefusedException(BranchReply.Code code, String reason) {
+    public RefusedException(BranchReply.Code code, @Nullable String reason) {
         this(code, "", reason);
     }
 
-    private RefusedException(BranchReply.Code code, String businessCode, String reason) {
-        super(Kind.REFUSED, reason, null);
+    private RefusedException(BranchReply.Code code, @Nullable String businessCode, @Nullable String reason) {
+        super(Kind.REFUSED, Objects.requireNonNullElse(reason, "no reason was given"), null);
         this.code = code;
-        this.businessCode = businessCode;
+        this.businessCode = Objects.requireNonNullElse(businessCode, "");
     }
 
     /** Returns this refusal as the participant's reply to the coordinator. */

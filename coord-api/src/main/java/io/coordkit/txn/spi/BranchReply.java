@@ -1,6 +1,10 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.Secrets;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A participant's answer to a call. If a call fails, there is no answer. The participant may then have carried out the
@@ -34,6 +38,11 @@ public sealed interface BranchReply {
          */
         private static final char BUSINESS_CODE = '\u001f';
 
+        /** Takes a reason that is null as empty, because an exception would turn the refusal into an unknown answer. */
+        public Refused {
+            reason = Objects.requireNonNullElse(reason, "");
+        }
+
         @Override
         public String reason() {
             int end = reason.indexOf(BUSINESS_CODE);
@@ -51,12 +60,22 @@ public sealed interface BranchReply {
         /**
          * Returns a copy of this refusal with that business code.
          *
-         * @param newCode 1 to 23 ASCII letters, digits, hyphens and underscores; empty for none
-         * @throws IllegalArgumentException if the code is malformed
+         * @param newCode 1 to 23 ASCII letters, digits, hyphens and underscores; empty for none. Any other code is left
+         *     out with a warning, because the refusal must stand
          */
-        public Refused withBusinessCode(String newCode) {
-            return new Refused(
-                    code, newCode.isEmpty() ? reason() : reason() + BUSINESS_CODE + TxnNames.businessCode(newCode));
+        public Refused withBusinessCode(@Nullable String newCode) {
+            String given = Objects.requireNonNullElse(newCode, "");
+            if (TxnNames.isBusinessCode(given)) {
+                return new Refused(code, reason() + BUSINESS_CODE + given);
+            }
+            if (!given.isEmpty()) {
+                LoggerFactory.getLogger(BranchReply.class)
+                        .warn(
+                                "The business code '{}' is left out of a refusal. Use 1 to 23 ASCII letters, digits,"
+                                        + " hyphens and underscores",
+                                LogText.brief(Secrets.hide(given)));
+            }
+            return new Refused(code, reason());
         }
 
         @Override

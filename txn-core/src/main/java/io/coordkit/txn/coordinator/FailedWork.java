@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.LogText;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.TransactionalLog.Work;
@@ -15,7 +16,7 @@ final class FailedWork extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private FailedWork(Throwable cause) {
-        super(cause.toString(), cause);
+        super(LogText.printable(cause).toString(), cause);
     }
 
     /** Returns the local work in the form that a transaction log can run. */
