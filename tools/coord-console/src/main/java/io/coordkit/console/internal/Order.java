@@ -1,7 +1,9 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.internal.Secrets;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnAdmin;
+import java.util.Optional;
 
 /**
  * An operator's request for one action on one item.
@@ -9,9 +11,14 @@ import io.coordkit.txn.TxnAdmin;
  * @param seen {@link Row#seen} of the row at which the operator looked. The action is refused if the item has changed
  *     since. Empty to act on the item as it is now
  * @param operator who asks; it is logged with the reason, and stored where the store keeps a note
+ * @param result what a settled call has returned, if the action {@link Section.Action#takesResult}. It is never logged
  */
-public record Order(String action, String key, String seen, String operator, String reason) {
+public record Order(String action, String key, String seen, String operator, String reason, Optional<Payload> result) {
     private static final int LONGEST_OPERATOR = 100;
+
+    public Order(String action, String key, String seen, String operator, String reason) {
+        this(action, key, seen, operator, reason, Optional.empty());
+    }
 
     /** Returns the operator's name, cut to what the stores keep. */
     String storedOperator() {

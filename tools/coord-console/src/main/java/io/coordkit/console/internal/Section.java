@@ -55,6 +55,11 @@ public interface Section {
      *
      * @param effect what it does, and what it leaves behind
      * @param isSafe whether it cannot harm data. Only such actions are offered for many rows at once
+     * @param takesResult whether the operator may add an {@link Order#result}
      */
-    record Action(String name, String label, String effect, boolean isSafe) {}
+    record Action(String name, String label, String effect, boolean isSafe, boolean takesResult) {
+        public Action(String name, String label, String effect, boolean isSafe) {
+            this(name, label, effect, isSafe, false);
+        }
+    }
 }

@@ -5,10 +5,13 @@ import io.coordkit.console.internal.Result;
 import io.coordkit.console.internal.Section;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
+import io.coordkit.txn.Payload;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,9 +67,20 @@ final class Actions {
         if (!(body.get("items") instanceof List<?> items) || items.isEmpty() || items.size() > most) {
             throw new Refusal(400, "'items' must be a list of 1 to " + most + " items for this action");
         }
+        Optional<Payload> result = result(action, body);
         return items.stream()
-                .map(item -> new Order(name, text(item, "key"), text(item, "seen"), operator, reason))
+                .map(item -> new Order(name, text(item, "key"), text(item, "seen"), operator, reason, result))
                 .toList();
+    }
+
+    private static Optional<Payload> result(Section.Action action, Map<?, ?> body) {
+        if (!body.containsKey("result")) {
+            return Optional.empty();
+        }
+        if (!action.takesResult()) {
+            throw new Refusal(400, "This action takes no result");
+        }
+        return Optional.of(Payload.of(text(body, "result").getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String text(Object object, String name) {

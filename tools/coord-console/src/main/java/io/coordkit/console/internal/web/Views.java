@@ -39,7 +39,11 @@ final class Views {
 
     private static Map<String, Object> action(Section.Action action) {
         return Map.of(
-                "name", action.name(), "label", action.label(), "effect", action.effect(), "safe", action.isSafe());
+                "name", action.name(),
+                "label", action.label(),
+                "effect", action.effect(),
+                "safe", action.isSafe(),
+                "result", action.takesResult());
     }
 
     static List<Map<String, Object>> rows(Section section, List<Row> rows) {

@@ -66,7 +66,8 @@ function open(section, action) {
   fill(byId('dismiss'), 'Close');
   ['items', 'results', 'progress'].forEach(id => fill(byId(id)));
   byId('fields').hidden = byId('confirm').hidden = true;
-  byId('reason').value = '';
+  byId('reason').value = byId('result').value = '';
+  byId('returned').hidden = !action.result;
   byId('dialog').showModal();
   return current = {section, action, rows: [], begun: false};
 }
@@ -90,6 +91,9 @@ function offer(order, rows) {
 async function carryOut(order) {
   const {section, action, rows} = order;
   const request = {action: action.name, operator: byId('operator').value, reason: byId('reason').value};
+  if (byId('result').value) {
+    request.result = byId('result').value;
+  }
   const results = [];
   while (results.length < rows.length && results.at(-1)?.kind !== 'FAILED' && order === current) {
     say(`Working... ${count(results.length)} of ${count(rows.length)}`);
