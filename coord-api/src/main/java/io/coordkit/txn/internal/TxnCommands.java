@@ -26,6 +26,11 @@ public final class TxnCommands {
         return command("txn force", gid, commit ? "--commit" : "--abort", "--reason TEXT");
     }
 
+    /** Returns a command for one branch at its participant. The verb is one such as {@code show} or {@code stop}. */
+    public static String branch(boolean isOutside, String verb, String id, String... options) {
+        return command((isOutside ? "outside " : "reservation ") + verb, id, options);
+    }
+
     /** Returns a command for one saga. The verb is one such as {@code show} or {@code retry}. */
     public static String saga(String verb, String id, String... options) {
         return command("saga " + verb, id, options);

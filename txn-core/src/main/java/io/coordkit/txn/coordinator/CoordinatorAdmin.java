@@ -2,12 +2,14 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.PlainLogAccess;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnFacts;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Lets operators list, retry and end transactions. Uses the transaction log, and the progress of the second phases that
  * run on this coordinator. Thread-safe.
  */
-final class CoordinatorAdmin implements TxnAdmin, TxnDesk.Source {
+final class CoordinatorAdmin implements TxnAdmin, TxnDesk.Source, BranchAdmins {
     private static final Logger log = LoggerFactory.getLogger(CoordinatorAdmin.class);
     private static final Set<TxnState> UNFINISHED = EnumSet.of(TxnState.COMMITTING, TxnState.ABORTING);
 
@@ -46,6 +48,11 @@ final class CoordinatorAdmin implements TxnAdmin, TxnDesk.Source {
     public TxnDesk desk() {
         return new TxnDesk(
                 new CoordinatorAccess(PlainLogAccess.of(runtime.log()), runtime.threads()), List.of(phases), null);
+    }
+
+    @Override
+    public List<BranchAdmin> branchAdmins() {
+        return BranchAdmins.of(runtime.participants().values());
     }
 
     private <T> T ask(Supplier<T> question) {

@@ -9,9 +9,11 @@ import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
@@ -22,6 +24,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
@@ -141,7 +144,12 @@ public final class CoordinatorSettings {
     }
 
     /** An endpoint without its close method, because it belongs to the application. */
-    private record KeptOpen(BranchEndpoint endpoint) implements BranchEndpoint {
+    private record KeptOpen(BranchEndpoint endpoint) implements BranchEndpoint, BranchAdmins {
+        @Override
+        public List<BranchAdmin> branchAdmins() {
+            return BranchAdmins.of(List.of(endpoint));
+        }
+
         @Override
         public CompletionStage<BranchReply> call(BranchCall call) {
             return endpoint.call(call);

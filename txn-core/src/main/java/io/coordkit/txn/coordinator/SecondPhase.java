@@ -234,14 +234,16 @@ final class SecondPhase {
                 .collect(Collectors.joining("; "));
         log.error(
                 "Transaction {} branch {} ({}): {} is given up after attempt {}: {}. The decision stands and is kept in"
-                        + " the log. Repair the participant, then run: {}",
+                        + " the log. {}",
                 transaction.gid(),
                 branch.id(),
                 branch.participant(),
                 operation(),
                 attempt,
                 why,
-                TxnCommands.retry(transaction.gid()));
+                diverged.contains(branch.id())
+                        ? "For the next steps, run: " + TxnCommands.show(transaction.gid())
+                        : "Repair the participant, then run: " + TxnCommands.retry(transaction.gid()));
         runtime.threads().onLogThread(() -> mark(problems, 1));
         runtime.observer().on(new CoordEvent.TxnNeedsAttention(transaction.gid(), problems));
         branchEnded();

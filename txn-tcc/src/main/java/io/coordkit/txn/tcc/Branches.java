@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.lock.MultiHold;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
 import java.util.List;
@@ -23,6 +24,8 @@ interface Branches extends AutoCloseable {
 
     /** The reservations that are neither confirmed nor cancelled, oldest first. */
     List<Reservation> reservations(int limit);
+
+    BranchAdmin admin();
 
     @Override
     void close();

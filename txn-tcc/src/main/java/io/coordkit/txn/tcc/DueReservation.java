@@ -19,7 +19,7 @@ record DueReservation(Reservation reservation, String sentName) {
 
     /**
      * Returns the call that confirms or cancels the reservation. Its epoch is at least that of the try, because the
-     * guard refuses lower epochs.
+     * guard refuses lower epochs. It counts as a repeat, because the coordinator may have made it before.
      */
     BranchCall ending(Operation operation, long epoch, String reason) {
         TxnOrigin tried = reservation.origin();
@@ -27,6 +27,6 @@ record DueReservation(Reservation reservation, String sentName) {
                 new TxnOrigin(tried.home(), tried.coordinator(), Math.max(epoch, tried.epoch()), tried.deadline());
         String name = sentName.isEmpty() ? reservation.participant() : sentName;
         return new BranchCall(
-                reservation.gid(), reservation.branch(), name, operation, 1, origin, reservation.payload(), reason);
+                reservation.gid(), reservation.branch(), name, operation, 2, origin, reservation.payload(), reason);
     }
 }

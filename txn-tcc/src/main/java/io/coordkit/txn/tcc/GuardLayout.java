@@ -5,9 +5,11 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.core.internal.sql.LaterColumns;
+import io.coordkit.txn.tcc.GuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +18,9 @@ import org.slf4j.LoggerFactory;
  * A table with the columns of the guard table, as a participant has found it at its start.
  *
  * @param hasSentName whether the table has the column {@code sent_name}
+ * @param hasNotes whether the table has the column {@code notes}
  */
-record GuardLayout(Dialect dialect, Table table, boolean hasSentName) {
+record GuardLayout(Dialect dialect, Table table, boolean hasSentName, boolean hasNotes) {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
     /**
@@ -30,7 +33,7 @@ record GuardLayout(Dialect dialect, Table table, boolean hasSentName) {
         LaterColumns.Missing missing =
                 LaterColumns.add(sql, table, GuardedParticipant.class).orElse(null);
         if (missing == null) {
-            return new GuardLayout(sql.dialect(), table, true);
+            return new GuardLayout(sql.dialect(), table, true, true);
         }
         Set<String> columns = sql.dialect().columns(sql, table).keySet();
         if (hasResults && !columns.contains("result")) {
@@ -50,7 +53,46 @@ record GuardLayout(Dialect dialect, Table table, boolean hasSentName) {
                     missing.reason(),
                     missing.statement());
         }
-        return new GuardLayout(sql.dialect(), table, hasSentName);
+        boolean hasNotes = columns.contains("notes");
+        if (!hasNotes) {
+            log.warn(
+                    "Participant '{}': table {} lacks the column notes. Calls that keep failing or kill the process are"
+                            + " not counted, and operators cannot settle calls. The column could not be added: {}. Run"
+                            + " this statement, then restart: {}",
+                    participant,
+                    table.shown(),
+                    missing.reason(),
+                    missing.statement());
+        }
+        return new GuardLayout(sql.dialect(), table, hasSentName, hasNotes);
+    }
+
+    /** Returns the table as it is; empty if it does not exist. */
+    static Optional<GuardLayout> find(Statements sql, Table table) throws SQLException {
+        Set<String> columns = sql.dialect().columns(sql, table).keySet();
+        return columns.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new GuardLayout(
+                        sql.dialect(), table, columns.contains("sent_name"), columns.contains("notes")));
+    }
+
+    boolean isOutside() {
+        return table.name().equals(OutsideTable.NAME);
+    }
+
+    /** Returns this part of a statement if the table has the column {@code notes}, or else an empty text. */
+    String ifNotes(String sql) {
+        return hasNotes ? sql : "";
+    }
+
+    BranchNotes notes(ResultSet row) throws SQLException {
+        return BranchNotes.read(hasNotes ? row.getBytes("notes") : null);
+    }
+
+    /** Fails for a state that needs the notes, if this process has started before their column was added. */
+    State state(ResultSet row) throws SQLException {
+        int code = row.getInt("state");
+        return hasNotes && code == GuardRow.OPEN_WITH_NOTES ? State.TRIED : State.of(code);
     }
 
     /** Returns this part of a statement if the table has the column {@code sent_name}, or else an empty text. */

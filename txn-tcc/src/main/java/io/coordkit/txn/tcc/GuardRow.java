@@ -9,19 +9,31 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
- * The row of a branch in the guard table. Immutable.
+ * The row of a branch in the guard table. Only its notes can be changed.
  *
  * @param difference how the row's branch differs from that of the call which has read it
  * @param epoch the highest epoch of a call that was carried out
  * @param seen the number of tries and cancels of this branch; 1 if the current transaction has inserted the row
  */
-record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, State state, long epoch, long seen) {
+record GuardRow(
+        BranchIdentity branch,
+        BranchIdentity.Difference difference,
+        State state,
+        long epoch,
+        long seen,
+        BranchNotes notes) {
     /** The code of a state in doubt is the code of its operation plus this number. */
     static final int DOUBT = 3;
 
     /**
-     * The last operation on the branch. If the state is in doubt, the operation may be done in part, because a stored
-     * procedure has committed in the middle of it.
+     * Another code for an open outside branch. Releases that ignore the notes would send an old key. They fail on this
+     * code, and report the branch.
+     */
+    static final int OPEN_WITH_NOTES = 7;
+
+    /**
+     * The last operation on the branch. If the state is in doubt, the branch is stopped: it refuses all calls until an
+     * operator acts. {@link BranchNotes#stop} has the cause.
      */
     enum State {
         TRIED(1),
@@ -36,6 +48,19 @@ record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, Sta
 
         State(int code) {
             this.code = code;
+        }
+
+        boolean isStopped() {
+            return code > DOUBT;
+        }
+
+        State stopped() {
+            return isStopped() ? this : of(code + DOUBT);
+        }
+
+        /** The state after a confirm or a cancel. */
+        static State after(Operation end) {
+            return end == Operation.CONFIRM ? CONFIRMED : CANCELLED;
         }
 
         static State of(int code) {
@@ -53,7 +78,8 @@ record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, Sta
 
     /** The columns that {@link #of} reads. */
     static String columns(GuardLayout layout) {
-        return "home, coordinator, participant, payload_hash, state, epoch, seen" + layout.ifSentName(", sent_name");
+        return "home, coordinator, participant, payload_hash, state, epoch, seen" + layout.ifSentName(", sent_name")
+                + layout.ifNotes(", notes");
     }
 
     /** @param participant the own name of the participant that has got the call */
@@ -66,9 +92,10 @@ record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, Sta
         return new GuardRow(
                 stored,
                 stored.compare(BranchIdentity.of(call).ownedBy(participant)),
-                State.of(row.getInt("state")),
+                layout.state(row),
                 row.getLong("epoch"),
-                row.getLong("seen"));
+                row.getLong("seen"),
+                layout.notes(row));
     }
 
     boolean isNew() {
@@ -97,11 +124,9 @@ record GuardRow(BranchIdentity branch, BranchIdentity.Difference difference, Sta
             throw new RefusedException(
                     Code.STALE_EPOCH, call + " is stale: a newer coordinator has called with epoch " + epoch);
         }
-        if (state.code > DOUBT) {
+        if (state.isStopped()) {
             throw new RefusedException(
-                    Code.HEURISTIC,
-                    call + " found its branch in doubt: a stored procedure committed in the middle of an earlier step."
-                            + " Check the data, see \"Statements that commit\" in docs/transactions.md");
+                    Code.HEURISTIC, call + " " + BranchAdvice.refusal(BranchKey.of(call), notes.stop, false));
         }
         // If a gid runs again with another payload, its try is refused, and its coordinator cancels the branch. That
         // cancel has the other payload too, and may come more than once.

@@ -5,6 +5,7 @@ import io.coordkit.internal.PurgePace;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchCall;
@@ -12,6 +13,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each call in one local transaction with its {@link Guard}, and repeats it after a deadlock. Thread-safe. */
@@ -22,18 +24,19 @@ final class GuardedBranches implements Branches {
     private final PurgePace pace;
     private final GuardedCalls calls;
     private final ReservationSweeper sweeper;
+    private final RepeatedEnds repeats;
+    private final BranchAdmin admin;
 
     private GuardedBranches(
-            ParticipantRuntime runtime,
-            UserCodeRunner runner,
-            Guard<?, ?> guard,
-            ReservationTable reservations,
-            PurgePace pace) {
+            ParticipantRuntime runtime, UserCodeRunner runner, Guard<?, ?> guard, GuardLayout layout, PurgePace pace) {
         this.runner = runner;
         this.guard = guard;
-        this.reservations = reservations;
+        this.reservations = new ReservationTable(layout, runtime.name());
         this.pace = pace;
         this.calls = new GuardedCalls(reservations.turns());
+        RowTransactions rows = new RowTransactions(runner.lane(), reservations.turns());
+        this.repeats = new RepeatedEnds(runtime, rows, layout);
+        this.admin = new SqlBranchAdmin(rows, layout, Optional.of(runtime.name()));
         this.sweeper = ReservationSweeper.of(runtime, runner.lane(), reservations, pace, this);
     }
 
@@ -47,14 +50,13 @@ final class GuardedBranches implements Branches {
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.reserve();
-        ReservationTable reservations = new ReservationTable(layout, runtime.name());
         GuardTable table = new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
         PurgePace pace = new PurgePace(runtime.scheduler()::nanoTime);
         GuardedBranches branches = new GuardedBranches(
                 runtime,
                 runner,
                 new Guard<>(table, steps, codecs, runtime.homes().keySet()),
-                reservations,
+                layout,
                 pace);
         branches.sweeper.start();
         return branches;
@@ -75,7 +77,7 @@ final class GuardedBranches implements Branches {
         if (call.operation() != Operation.CONFIRM) { // a cancel adds a row if its try has not arrived
             pace.rowAdded();
         }
-        return calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds));
+        return repeats.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
     }
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
@@ -91,8 +93,14 @@ final class GuardedBranches implements Branches {
     }
 
     @Override
+    public BranchAdmin admin() {
+        return admin;
+    }
+
+    @Override
     public void close() {
         sweeper.stop();
+        repeats.close();
         runner.release();
     }
 }

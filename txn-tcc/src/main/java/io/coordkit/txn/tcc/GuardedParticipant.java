@@ -6,11 +6,13 @@ import io.coordkit.internal.Stages;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.time.Scheduler;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.core.internal.TryLocks;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  *       default), the coordinator calls again.
  *   <li>If a reservation is neither confirmed nor cancelled within its TTL, the participant asks the transaction log
  *       for the outcome. It then confirms or cancels the reservation as the log says. It never decides by itself.
+ *   <li>A confirm or cancel that kills its process is stopped after at most five deaths; see {@link #admin}.
  * </ul>
  *
  * <p><b>Not promised:</b> if no coordinator confirms or cancels a reservation, it stays open until the transaction log
@@ -51,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Business logic runs on the participant's own daemon threads, which exist only while there is work. Thread-safe.
  */
-public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner {
+public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner, BranchAdmins {
     private final Branches branches;
     private final ParticipantWorkers workers;
     private final Scheduler scheduler;
@@ -164,6 +167,28 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner 
      */
     public List<Reservation> reservations(int limit) {
         return branches.reservations(limit);
+    }
+
+    /** Lets operators see, stop and settle the branches of this participant, in all its processes. */
+    public BranchAdmin admin() {
+        return branches.admin();
+    }
+
+    /**
+     * Opens the operators' view of all participants in a database. It runs no step, creates nothing, and need not be
+     * closed.
+     *
+     * @param schema see {@link GuardedParticipantBuilder#schema}; null for the default
+     * @return one admin for usual participants, and one for those that call outside services, if their tables exist
+     */
+    public static List<BranchAdmin> openAdmins(DataSource dataSource, @Nullable String schema) {
+        return SqlBranchAdmin.open(dataSource, Optional.ofNullable(schema));
+    }
+
+    /** Internal: lets the console find {@link #admin}. Applications should not call this method. */
+    @Override
+    public List<BranchAdmin> branchAdmins() {
+        return List.of(admin());
     }
 
     /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */

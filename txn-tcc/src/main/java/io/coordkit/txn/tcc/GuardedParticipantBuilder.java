@@ -147,7 +147,7 @@ public final class GuardedParticipantBuilder<P> {
 
     /**
      * Makes the participant ask no log for outcomes. If a coordinator dies before its decision, the reservation stays
-     * until an operator ends it.
+     * until the participant is started with {@link #asks}.
      */
     public GuardedParticipantBuilder<P> asksNobody() {
         asksNobody = true;

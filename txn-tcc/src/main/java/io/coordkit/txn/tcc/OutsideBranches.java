@@ -5,27 +5,22 @@ import io.coordkit.internal.PurgePace;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
-import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.sql.SqlErrors;
-import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The branches of a participant that calls an outside service; see {@link GuardedParticipant#outside}. Thread-safe. */
 final class OutsideBranches implements Branches {
-    private static final Duration RETRY_TIME = Duration.ofSeconds(10);
-    private static final Repeats AFTER_CONTENTION = Repeats.afterContention(RETRY_TIME);
-
     /** Short, because a repeat blocks a thread while it waits for the earlier call. */
     private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
 
@@ -36,6 +31,9 @@ final class OutsideBranches implements Branches {
     private final Set<String> homes;
     private final PurgePace pace;
     private final ReservationSweeper sweeper;
+    private final RepeatedEnds repeats;
+    private final BranchAdmin admin;
+    private final RowTransactions rows;
 
     /** Keeps the repeats of a slow call from using up the threads. Correctness does not depend on it. */
     private final BranchTurns sameCalls = BranchTurns.always();
@@ -47,16 +45,17 @@ final class OutsideBranches implements Branches {
             StepCodecs<Q, R> codecs,
             OutsideGuarantee guarantee) {
         database = runtime.client().lane(Lane.Use.STATEMENTS, Limits.MINUTE);
-        reservations = new ReservationTable(
-                layout,
-                runtime.name(),
-                "it is unknown what the outside service has done for this branch, so it refuses all calls. "
-                        + OutsideCalls.ADVICE);
+        reservations = new ReservationTable(layout, runtime.name());
+        rows = new RowTransactions(database, reservations.turns());
+        repeats = new RepeatedEnds(runtime, rows, layout);
+        admin = new SqlBranchAdmin(rows, layout, Optional.of(runtime.name()));
         OutsideGuard guard = new OutsideGuard(
                 new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
                 new OutsideTable(layout, runtime.name()),
+                new NotesTable(layout),
+                codecs,
                 guarantee);
-        calls = new OutsideCalls<>(this::inTurn, guard, steps, codecs);
+        calls = new OutsideCalls<>(rows, guard, steps, codecs);
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
         pace = new PurgePace(runtime.scheduler()::nanoTime);
@@ -93,8 +92,12 @@ final class OutsideBranches implements Branches {
         }
         // A cancel does not wait for the try of its branch, which may hang.
         return sameCalls
-                .run(call.gid(), call.branch() + " " + call.operation(), MAX_REPEAT_WAIT, () -> carryOut(call))
-                .orElseThrow(() -> stillRunning(call));
+                .run(
+                        call.gid(),
+                        call.branch() + " " + call.operation(),
+                        MAX_REPEAT_WAIT,
+                        () -> repeats.run(call, () -> carryOut(call)))
+                .orElseThrow(() -> RowTransactions.stillRunning(call));
     }
 
     private TryReply carryOut(BranchCall call) {
@@ -110,34 +113,12 @@ final class OutsideBranches implements Branches {
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
         } catch (OtherBranchException e) {
-            return e.answer(call, () -> inTurn(call, sql -> reservations.makeDue(sql, call)));
+            return e.answer(call, () -> rows.run(call, sql -> reservations.makeDue(sql, call)));
         } catch (TxnException e) {
             throw e;
         } catch (RuntimeException e) { // from a codec
             throw new TxnException(call + " failed: " + e, e);
         }
-    }
-
-    private <T> T inTurn(BranchCall call, Lane.Work<T> work) {
-        return reservations
-                .turns()
-                .run(call.gid(), call.branch(), RETRY_TIME, () -> inTransaction(call, work))
-                .orElseThrow(() -> stillRunning(call));
-    }
-
-    private <T> T inTransaction(BranchCall call, Lane.Work<T> work) {
-        try {
-            return AFTER_CONTENTION.run(attempt -> database.once(sql -> sql.inTransaction(() -> work.run(sql))));
-        } catch (RefusedException | OtherBranchException e) {
-            throw e;
-        } catch (RuntimeException | SQLException e) {
-            String failed = call + " failed in the participant's database: " + e;
-            throw SqlErrors.isContention(e) ? new ParticipantBusyException(failed, e) : new TxnException(failed, e);
-        }
-    }
-
-    private static ParticipantBusyException stillRunning(BranchCall call) {
-        return new ParticipantBusyException(call + ": an earlier call of this branch is still running", null);
     }
 
     @Override
@@ -147,12 +128,18 @@ final class OutsideBranches implements Branches {
 
     @Override
     public List<Reservation> reservations(int limit) {
-        return database.call(AFTER_CONTENTION, sql -> reservations.open(sql, limit));
+        return database.call(RowTransactions.AFTER_CONTENTION, sql -> reservations.open(sql, limit));
+    }
+
+    @Override
+    public BranchAdmin admin() {
+        return admin;
     }
 
     @Override
     public void close() {
         sweeper.stop();
+        repeats.close();
         database.release();
     }
 }

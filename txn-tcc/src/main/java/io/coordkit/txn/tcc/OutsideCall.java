@@ -11,24 +11,30 @@ import java.util.UUID;
 public final class OutsideCall {
     private final BranchCall call;
     private final Operation operation;
+    private final int generation;
 
-    /** @param operation differs from that of the coordinator's call if a cancel repeats the try */
-    OutsideCall(BranchCall call, Operation operation) {
+    /**
+     * @param operation differs from that of the coordinator's call if a cancel repeats the try
+     * @param generation see {@link BranchNotes#generation}; 0 for a try
+     */
+    OutsideCall(BranchCall call, Operation operation, int generation) {
+        this.generation = generation;
         this.call = call;
         this.operation = operation;
     }
 
     /**
      * The idempotency key of this call: a UUID of 36 characters in lower case. It differs by the name of the log, the
-     * gid, the branch and the operation. It is no secret.
+     * gid, the branch and the operation. It is no secret. A confirm or a cancel gets a new key if it is sent after an
+     * operator has settled the branch.
      */
     public String key() {
-        return key(operation);
+        return key(call.origin().home(), BranchKey.of(call), operation, generation);
     }
 
     /** The {@link #key} of this branch's try. By this key, the service finds the reservation if there is no result. */
     public String tryKey() {
-        return key(Operation.TRY);
+        return key(call.origin().home(), BranchKey.of(call), Operation.TRY, 0);
     }
 
     /** The transaction's global id. */
@@ -45,8 +51,9 @@ public final class OutsideCall {
      * Services remember these keys, so the way to compute them never changes. The names contain no spaces. The result
      * is a UUID of version 8 (RFC 9562) with 122 bits of the hash.
      */
-    private String key(Operation of) {
-        String names = String.join(" ", call.origin().home(), call.gid(), call.branch(), of.name());
+    static String key(String home, BranchKey branch, Operation of, int generation) {
+        String names = String.join(" ", home, branch.gid(), branch.branch(), of.name())
+                + (generation == 0 ? "" : " " + generation);
         String hash = Payload.of(names.getBytes(StandardCharsets.US_ASCII)).sha256();
         long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);
         long low = HexFormat.fromHexDigitsToLong(hash, 16, 32);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.LogText;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
@@ -20,22 +21,13 @@ import org.slf4j.LoggerFactory;
  * connection is held during an outside call. Thread-safe.
  */
 final class OutsideCalls<Q, R> {
-    static final String ADVICE = "Check the branch at the outside service, see \"When a branch needs attention\" in"
-            + " docs/outside-calls.md";
-
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final TryReply DONE = TryReply.of(new BranchReply.Done());
 
-    private final LocalTransactions database;
+    private final RowTransactions database;
     private final OutsideGuard guard;
     private final OutsideSteps<Q, R> steps;
     private final StepCodecs<Q, R> codecs;
-
-    /** Runs work on the row of a branch in one local transaction. */
-    @FunctionalInterface
-    interface LocalTransactions {
-        Optional<OutsideRow> run(BranchCall call, Lane.Work<Optional<OutsideRow>> work);
-    }
 
     /**
      * What the service has answered to one try.
@@ -44,7 +36,7 @@ final class OutsideCalls<Q, R> {
      */
     private record Answer<R>(TryReply reply, @Nullable R result, boolean isStorable) {}
 
-    OutsideCalls(LocalTransactions database, OutsideGuard guard, OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
+    OutsideCalls(RowTransactions database, OutsideGuard guard, OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
         this.database = database;
         this.guard = guard;
         this.steps = steps;
@@ -90,7 +82,7 @@ final class OutsideCalls<Q, R> {
     }
 
     private Answer<R> callTry(BranchCall call, Q request, OutsideRow row) {
-        OutsideCall outside = new OutsideCall(row.withStoredLog(call), Operation.TRY);
+        OutsideCall outside = new OutsideCall(row.withStoredLog(call), Operation.TRY, 0);
         return outside(call, row.tried(), () -> {
             try {
                 return written(call, steps.onTry(outside, request));
@@ -110,14 +102,13 @@ final class OutsideCalls<Q, R> {
 
     private OutsideRow store(BranchCall call, OutsideRow before, Answer<R> answer) {
         Optional<TryReply> stored = answer.isStorable() ? Optional.of(answer.reply()) : Optional.empty();
-        return requireRow(call, sql -> guard.afterTry(sql, call, before.tried(), stored));
+        return requireRow(call, sql -> guard.afterTry(sql, call, before, stored));
     }
 
     private void callEnd(BranchCall call, OutsideRow row, @Nullable R result) {
-        OutsideCall outside = new OutsideCall(row.withStoredLog(call), call.operation());
+        OutsideCall outside = new OutsideCall(row.withStoredLog(call), call.operation(), row.notes().generation);
         Q request = codecs.request(call);
-        Instant since = row.remembersSince(call.operation());
-        outside(call, since, () -> {
+        outside(call, row.remembersSince(call.operation()), () -> {
             if (call.operation() == Operation.CONFIRM) {
                 steps.onConfirm(outside, request, result);
             } else {
@@ -125,7 +116,7 @@ final class OutsideCalls<Q, R> {
             }
             return DONE;
         });
-        requireRow(call, sql -> guard.afterCall(sql, call, since, true));
+        requireRow(call, sql -> guard.afterEnd(sql, call, row));
     }
 
     /** Runs the application's code. After an exception, it is unknown what the service has done. */
@@ -136,9 +127,11 @@ final class OutsideCalls<Q, R> {
             Thread.currentThread().interrupt();
             throw new TxnException(call + " was interrupted during its outside call", e);
         } catch (Exception e) { // the steps may throw any exception
-            TxnException unknown = new TxnException(call + " got no definite answer from the outside service: " + e, e);
+            Throwable cause = LogText.printable(e);
+            TxnException unknown =
+                    new TxnException(call + " got no definite answer from the outside service: " + cause, cause);
             try {
-                requireRow(call, sql -> guard.afterCall(sql, call, since, false));
+                requireRow(call, sql -> guard.afterFailure(sql, call, since));
             } catch (TxnException unchecked) {
                 unknown.addSuppressed(unchecked);
             }
@@ -148,27 +141,27 @@ final class OutsideCalls<Q, R> {
 
     /** If the row was deleted during an outside call, that call was later than anybody can check. */
     private OutsideRow requireRow(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
-        return row(call, work).orElseThrow(() -> attention(call));
+        return row(call, work).orElseThrow(() -> attention(call, new BranchNotes()));
     }
 
     /** Refuses only after the commit, so that a new mark stays. */
     private Optional<OutsideRow> row(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
         Optional<OutsideRow> row = database.run(call, work);
         if (row.isPresent() && row.get().needsAttention()) {
-            throw attention(row.get().withStoredLog(call));
+            throw attention(row.get().withStoredLog(call), row.get().notes());
         }
         return row;
     }
 
-    private static RefusedException attention(BranchCall call) {
-        String reason = call + " needs attention: the outside service may have forgotten a key of this branch, or has"
-                + " answered it in two ways. " + ADVICE;
+    private static RefusedException attention(BranchCall call, BranchNotes notes) {
+        String advice = BranchAdvice.refusal(BranchKey.of(call), notes.stop, true);
         log.error(
-                "{}. The keys are {} for the try, {} for the confirm and {} for the cancel",
-                reason,
-                new OutsideCall(call, Operation.TRY).key(),
-                new OutsideCall(call, Operation.CONFIRM).key(),
-                new OutsideCall(call, Operation.CANCEL).key());
-        return new RefusedException(Code.HEURISTIC, reason);
+                "{}, with the keys {} for the try, {} for the confirm and {} for the cancel, {}",
+                call,
+                new OutsideCall(call, Operation.TRY, 0).key(),
+                new OutsideCall(call, Operation.CONFIRM, notes.generation).key(),
+                new OutsideCall(call, Operation.CANCEL, notes.generation).key(),
+                advice);
+        return new RefusedException(Code.HEURISTIC, call + " " + advice);
     }
 }

@@ -1,12 +1,14 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.GuardRow.State;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,16 +37,30 @@ import java.util.Optional;
  * No lock and no time limit can stop the call of a paused process. Only the service can, and only while it remembers the
  * key. So the age of the key is checked before each call, and again after it. If the key is too old, the row is marked
  * as in doubt. It then refuses all calls, and is never deleted, until an operator has checked the service.
+ *
+ * <h2>Operators</h2>
+ *
+ * An operator's stop cannot hold back a call that has begun either. If that call succeeds before the settling, the row
+ * gets a new revision, so the settling is refused. If it succeeds afterwards, the row is marked again.
  */
 final class OutsideGuard {
     private final GuardTable rows;
     private final OutsideTable table;
+    private final NotesTable notes;
+    private final StepCodecs<?, ?> codecs;
     private final OutsideGuarantee guarantee;
 
     /** @param rows works on the same table */
-    OutsideGuard(GuardTable rows, OutsideTable table, OutsideGuarantee guarantee) {
+    OutsideGuard(
+            GuardTable rows,
+            OutsideTable table,
+            NotesTable notes,
+            StepCodecs<?, ?> codecs,
+            OutsideGuarantee guarantee) {
         this.rows = rows;
         this.table = table;
+        this.notes = notes;
+        this.codecs = codecs;
         this.guarantee = guarantee;
     }
 
@@ -59,22 +75,23 @@ final class OutsideGuard {
             table.storeIntent(sql, call);
             return table.existing(sql, call);
         }
-        row.admit(call);
+        row = admit(sql, call, row);
         if (row.needsAttention() || row.guard().isLateRepeat(call)) {
             return row;
         }
         row.requireNotCancelled(call);
-        rows.write(sql, row.withStoredLog(call), row.guard().state());
+        write(sql, call, row, row.guard().state());
         return row.lacksAnswer() ? requireRemembered(sql, call, row, row.tried()) : row;
     }
 
     /**
      * Stores the service's answer to a try, whatever the epoch of the call is by now.
      *
+     * @param before the row as it was before the outside call
      * @param answer empty if the result cannot be stored, although the service has reserved something
      * @return empty if the row has been deleted
      */
-    Optional<OutsideRow> afterTry(Statements sql, BranchCall call, Instant since, Optional<TryReply> answer)
+    Optional<OutsideRow> afterTry(Statements sql, BranchCall call, OutsideRow before, Optional<TryReply> answer)
             throws SQLException {
         OutsideRow row = table.find(sql, call).orElse(null);
         if (row == null) {
@@ -88,9 +105,10 @@ final class OutsideGuard {
         }
         boolean hasReserved = answer.isEmpty() || answer.get().reply() instanceof BranchReply.Done;
         if (hasReserved && needsNoCancel(row)) { // the service has broken its guarantee
-            return Optional.of(mark(sql, call, row));
+            return Optional.of(mark(sql, call, row, Stop.DOUBT));
         }
-        return Optional.of(requireRemembered(sql, call, row, since));
+        row = requireRemembered(sql, call, row, before.tried());
+        return Optional.of(hasReserved ? noteIfLate(sql, call, Operation.TRY, before, row) : row);
     }
 
     /**
@@ -99,7 +117,7 @@ final class OutsideGuard {
      * @return empty if no try is known
      */
     Optional<OutsideRow> beforeEnd(Statements sql, BranchCall call) throws SQLException {
-        State end = end(call);
+        State end = State.after(call.operation());
         if (end == State.CANCELLED && rows.insert(sql, call, end)) {
             return Optional.empty();
         }
@@ -108,12 +126,12 @@ final class OutsideGuard {
             Guard.requireDeleted(rows, sql, call);
             return Optional.empty();
         }
-        row.admit(call);
+        row = admit(sql, call, row);
         if (row.needsAttention()) {
             return Optional.of(row);
         }
         requireFit(call, row);
-        rows.write(sql, row.withStoredLog(call), row.isOpen() && !needsNoCancel(row) ? State.TRIED : end);
+        write(sql, call, row, row.isOpen() && !needsNoCancel(row) ? State.TRIED : end);
         if (row.isOpen() && row.decision() == State.TRIED) {
             table.storeDecision(sql, call, end);
         }
@@ -134,21 +152,73 @@ final class OutsideGuard {
     }
 
     /**
-     * Checks that an outside call has ended in time. Ends the branch if the call has confirmed or cancelled it.
+     * Checks that an outside call without an answer has ended in time.
      *
      * @return empty if the row has been deleted
      */
-    Optional<OutsideRow> afterCall(Statements sql, BranchCall call, Instant since, boolean hasEnded)
-            throws SQLException {
+    Optional<OutsideRow> afterFailure(Statements sql, BranchCall call, Instant since) throws SQLException {
+        Optional<OutsideRow> row = table.find(sql, call);
+        return row.isEmpty() ? row : Optional.of(requireRemembered(sql, call, row.get(), since));
+    }
+
+    /**
+     * Ends the branch after the service has confirmed or cancelled it, unless that was too late.
+     *
+     * @param before the row as it was before the outside call
+     * @return empty if the row has been deleted
+     */
+    Optional<OutsideRow> afterEnd(Statements sql, BranchCall call, OutsideRow before) throws SQLException {
         OutsideRow row = table.find(sql, call).orElse(null);
         if (row == null) {
             return Optional.empty();
         }
-        row = requireRemembered(sql, call, row, since);
-        if (hasEnded && row.isOpen()) {
-            table.storeEnd(sql, call, end(call));
+        row = requireRemembered(sql, call, row, before.remembersSince(call.operation()));
+        row = noteIfLate(sql, call, call.operation(), before, row);
+        if (row.isOpen()) {
+            table.storeEnd(sql, call, State.after(call.operation()));
         }
         return Optional.of(row);
+    }
+
+    private OutsideRow noteIfLate(
+            Statements sql, BranchCall call, Operation succeeded, OutsideRow before, OutsideRow row)
+            throws SQLException {
+        boolean isSettled = row.notes().settlements != before.notes().settlements;
+        if (!isSettled && !row.needsAttention()) {
+            return row;
+        }
+        row.notes().record(row.now(), BranchAdvice.name(succeeded) + " succeeded late");
+        return mark(sql, call, row, isSettled ? Stop.LATE_SUCCESS : row.notes().stop);
+    }
+
+    /** Also checks an answer that an operator has given, before any vote depends on it. Tools have no codecs. */
+    private OutsideRow admit(Statements sql, BranchCall call, OutsideRow row) throws SQLException {
+        row.admit(call);
+        if (!row.isOpen() || !row.notes().isUnchecked) {
+            return row;
+        }
+        row.notes().isUnchecked = false;
+        if (isUsable(call, row.result())) {
+            notes.store(sql, BranchKey.of(call), State.TRIED, row.notes());
+            return row;
+        }
+        table.removeAnswer(sql, call);
+        return mark(sql, call, row, Stop.UNUSABLE_RESULT);
+    }
+
+    private boolean isUsable(BranchCall call, Optional<Payload> result) {
+        try {
+            return codecs.hasResults() ? codecs.read(call, result) != null : result.isEmpty();
+        } catch (RuntimeException e) { // from the application's codec
+            return false;
+        }
+    }
+
+    private void write(Statements sql, BranchCall call, OutsideRow row, State state) throws SQLException {
+        rows.write(sql, row.withStoredLog(call), state);
+        if (row.notes().mustBeRead()) { // restores the code that keeps earlier releases away
+            notes.store(sql, BranchKey.of(call), state, row.notes());
+        }
     }
 
     /** Whether a cancel must repeat the try first. */
@@ -163,17 +233,14 @@ final class OutsideGuard {
 
     private OutsideRow requireRemembered(Statements sql, BranchCall call, OutsideRow row, Instant since)
             throws SQLException {
-        return Duration.between(since, row.now()).compareTo(guarantee.memory()) < 0 ? row : mark(sql, call, row);
+        return Duration.between(since, row.now()).compareTo(guarantee.memory()) < 0
+                ? row
+                : mark(sql, call, row, Stop.DOUBT);
     }
 
-    private OutsideRow mark(Statements sql, BranchCall call, OutsideRow row) throws SQLException {
-        if (!row.needsAttention()) {
-            rows.doubt(sql, call, true);
-        }
+    private OutsideRow mark(Statements sql, BranchCall call, OutsideRow row, Stop cause) throws SQLException {
+        row.notes().stopFor(cause);
+        notes.store(sql, BranchKey.of(call), row.guard().state().stopped(), row.notes());
         return table.existing(sql, call);
-    }
-
-    private static State end(BranchCall call) {
-        return call.operation() == Operation.CONFIRM ? State.CONFIRMED : State.CANCELLED;
     }
 }

@@ -13,13 +13,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The row of a branch that calls an outside service. All times are by the database's clock. Immutable.
+ * The row of a branch that calls an outside service. All times are by the database's clock.
  *
  * @param guard its state is {@code TRIED} from the intent until the service has confirmed or cancelled
  * @param answer the service's answer to the try; empty while it is unknown
  * @param decision {@code CONFIRMED} or {@code CANCELLED} as soon as that call has begun; before that {@code TRIED}
  * @param tried when the intent was stored
- * @param decided when the decision was stored
+ * @param decided when the decision was stored, or when its call got a new key
  * @param now when the row was read
  */
 record OutsideRow(
@@ -30,7 +30,11 @@ record OutsideRow(
     }
 
     boolean needsAttention() {
-        return guard.state().code > GuardRow.DOUBT;
+        return guard.state().isStopped();
+    }
+
+    BranchNotes notes() {
+        return guard.notes();
     }
 
     /** Whether the branch has reached this end, or is on its way there. */

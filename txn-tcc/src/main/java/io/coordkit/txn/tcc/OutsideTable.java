@@ -21,8 +21,11 @@ import java.util.Optional;
 final class OutsideTable {
     static final String NAME = "coordkit_tcc_outside";
 
-    private static final int RESERVED = 1;
-    private static final int REFUSED = 2;
+    // The values of the column answer.
+    static final int UNKNOWN = 0;
+    static final int RESERVED = 1;
+    static final int REFUSED = 2;
+
     private static final int MAX_REFUSAL = 2_000;
 
     private final GuardLayout layout;
@@ -70,6 +73,10 @@ final class OutsideTable {
         }
     }
 
+    void removeAnswer(Statements sql, BranchCall call) throws SQLException {
+        set(sql, call, "answer = NULL, result = NULL");
+    }
+
     void storeDecision(Statements sql, BranchCall call, State decision) throws SQLException {
         set(sql, call, "decision = " + decision.code + ", decided_ms = " + now);
     }
@@ -88,21 +95,25 @@ final class OutsideTable {
     }
 
     private OutsideRow row(ResultSet row, BranchCall call) throws SQLException {
-        int decision = row.getInt("decision");
         return new OutsideRow(
                 GuardRow.of(row, layout, call, participant),
                 answer(row),
-                decision == 0 ? State.TRIED : State.of(decision),
+                decision(row),
                 Instant.ofEpochMilli(row.getLong("tried_ms")),
                 Instant.ofEpochMilli(row.getLong("decided_ms")),
                 Instant.ofEpochMilli(row.getLong("now_ms")));
+    }
+
+    static State decision(ResultSet row) throws SQLException {
+        int decision = row.getInt("decision");
+        return decision == 0 ? State.TRIED : State.of(decision);
     }
 
     private static Optional<TryReply> answer(ResultSet row) throws SQLException {
         int answer = row.getInt("answer");
         byte[] result = row.getBytes("result");
         return switch (answer) {
-            case 0 -> Optional.empty();
+            case UNKNOWN -> Optional.empty();
             case RESERVED ->
                 Optional.of(result == null ? TryReply.of(new BranchReply.Done()) : TryReply.done(Payload.of(result)));
             case REFUSED -> Optional.of(TryReply.of(read(row.getBytes("refusal"))));

@@ -18,6 +18,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -167,10 +168,9 @@ final class ReservationSweeper {
 
     /** Reports branches in doubt and deletes old rows. */
     private void tidy() {
-
-        database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH)).stream()
-                .filter(inDoubt::add)
-                .forEach(branch -> logger.error("{}: {}", branch, table.doubt()));
+        List<String> stopped = database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH));
+        inDoubt.retainAll(stopped);
+        stopped.stream().filter(inDoubt::add).forEach(logger::error);
         PurgePace.Purged purged = pace.purge(
                 PURGE_PAUSE_IN_BACKLOG,
                 () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgePace.BATCH)));

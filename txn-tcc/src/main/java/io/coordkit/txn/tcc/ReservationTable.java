@@ -16,7 +16,8 @@ import java.util.List;
 
 /** The SQL statements on the open reservations of one participant, and on its old rows in the guard table. */
 final class ReservationTable {
-    private static final String OPEN = "participant = ? AND state = " + GuardRow.State.TRIED.code;
+    private static final String OPEN =
+            "participant = ? AND state IN (" + GuardRow.State.TRIED.code + ", " + GuardRow.OPEN_WITH_NOTES + ")";
 
     private final GuardLayout layout;
     private final Table table;
@@ -24,21 +25,10 @@ final class ReservationTable {
     private final String now;
     private final String free;
     private final BranchTurns turns;
-    private final String doubt;
 
     ReservationTable(GuardLayout layout, String participant) {
-        this(
-                layout,
-                participant,
-                "a stored procedure committed in the middle of a step of this branch, so the step may be done in part."
-                        + " The branch refuses all calls until an operator has checked it, see \"Statements that"
-                        + " commit\" in docs/transactions.md");
-    }
-
-    ReservationTable(GuardLayout layout, String participant, String doubt) {
         Dialect dialect = layout.dialect();
         this.layout = layout;
-        this.doubt = doubt;
         this.table = layout.table();
         this.participant = participant;
         // On H2, each locked row costs the sweep one lock timeout.
@@ -50,11 +40,6 @@ final class ReservationTable {
     /** Whoever changes the row of a branch must do that through this object. */
     BranchTurns turns() {
         return turns;
-    }
-
-    /** Tells an operator why a branch of this table is in doubt, and what to do. */
-    String doubt() {
-        return doubt;
     }
 
     /** The open reservations, oldest first. */
@@ -86,12 +71,14 @@ final class ReservationTable {
         return sql.update(update, call.gid(), call.branch());
     }
 
-    /** The branches in doubt, each as a text with gid and branch. */
+    /** The stopped branches, each as a message for operators. */
     List<String> inDoubt(Statements sql, int limit) throws SQLException {
         return sql.list(
-                row -> "gid=" + row.getString("gid") + " branch=" + row.getString("branch"),
-                "SELECT gid, branch FROM " + table + " WHERE updated_ms = " + GuardTable.NEVER
-                        + " AND participant = ? AND state > " + GuardRow.DOUBT + " LIMIT ?",
+                row -> "gid=" + row.getString("gid") + " branch=" + row.getString("branch") + " "
+                        + BranchAdvice.refusal(BranchKey.of(row), layout.notes(row).stop, layout.isOutside()),
+                "SELECT gid, branch" + layout.ifNotes(", notes") + " FROM " + table + " WHERE updated_ms = "
+                        + GuardTable.NEVER + " AND participant = ? AND state > " + GuardRow.DOUBT + " AND state <> "
+                        + GuardRow.OPEN_WITH_NOTES + " LIMIT ?",
                 participant,
                 limit);
     }

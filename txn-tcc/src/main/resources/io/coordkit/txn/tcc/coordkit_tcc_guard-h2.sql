@@ -4,6 +4,8 @@
 -- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 tried, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but in doubt: a stored procedure has committed in
 -- the middle of the operation, so it may be done in part.
+-- A branch also has 4 while its confirm or cancel is stopped.
+-- notes: lines in UTF-8 about repeated calls and the actions of operators. Usually NULL.
 -- seen: the number of tries and cancels, including repeated ones.
 -- result: what the try returned; NULL if it returned nothing. Only participants with results need this column.
 -- Only tried branches need these columns: payload, home (the name of the log) and coordinator, both for inquiries about
@@ -25,6 +27,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_guard (
   updated_ms   BIGINT      NOT NULL,
   result       BLOB,
   sent_name    VARCHAR(64),
+  notes        VARBINARY(65535),
   PRIMARY KEY (gid, branch)
 );
 CREATE INDEX IF NOT EXISTS ix_coordkit_tcc_guard_due ON coordkit_tcc_guard (due_ms);

@@ -5,6 +5,8 @@
 -- participant: the participant that owns the branch.
 -- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 open, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but the branch needs an operator.
+-- 7 is open too, but keeps failing or was settled, so only processes that read the notes may run it.
+-- notes: lines in UTF-8 about repeated calls and the actions of operators. Usually NULL.
 -- seen: the number of tries and cancels, including repeated ones.
 -- home: the name of the log. tried_ms: when the intent was stored; NULL if a cancel came first.
 -- answer: NULL while the service's answer to the try is unknown, 1 reserved, 2 refused.
@@ -33,6 +35,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_outside (
   tried_ms     BIGINT,
   decided_ms   BIGINT,
   sent_name    VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin,
+  notes        BLOB,
   PRIMARY KEY (gid, branch),
   KEY ix_coordkit_tcc_outside_due (due_ms),
   KEY ix_coordkit_tcc_outside_updated (updated_ms)

@@ -4,6 +4,8 @@
 -- participant: the participant that owns the branch.
 -- sent_name: the coordinator's name for that participant; NULL if it is unknown.
 -- state: 1 open, 2 confirmed, 3 cancelled. 4, 5 and 6 mean the same, but the branch needs an operator.
+-- 7 is open too, but keeps failing or was settled, so only processes that read the notes may run it.
+-- notes: lines in UTF-8 about repeated calls and the actions of operators. Usually NULL.
 -- seen: the number of tries and cancels, including repeated ones.
 -- home: the name of the log. tried_ms: when the intent was stored; NULL if a cancel came first.
 -- answer: NULL while the service's answer to the try is unknown, 1 reserved, 2 refused.
@@ -32,6 +34,7 @@ CREATE TABLE IF NOT EXISTS coordkit_tcc_outside (
   tried_ms     BIGINT,
   decided_ms   BIGINT,
   sent_name    VARCHAR(64) COLLATE "C",
+  notes        BYTEA,
   PRIMARY KEY (gid, branch)
 );
 CREATE INDEX IF NOT EXISTS ix_coordkit_tcc_outside_due ON coordkit_tcc_outside (due_ms);

@@ -11,6 +11,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.lock.LockClient;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.txn.PaymentService;
+import io.coordkit.txn.BranchAdmin;
+import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
@@ -26,8 +28,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -240,7 +239,7 @@ class OutsideParticipantTest {
     }
 
     @Test
-    void aForgottenKey_marksTheTransaction_andTheStepsOfThePageEndIt() throws Exception {
+    void aForgottenKey_marksTheTransaction_andSettlingEndsIt() throws Exception {
         service.use((operation, isAnswer) -> {
             if (isAnswer && operation == CONFIRM) {
                 age("decided_ms");
@@ -261,10 +260,13 @@ class OutsideParticipantTest {
             Patiently.await(
                     "the mark", LONG, () -> !tcc.admin().needingAttention(1).isEmpty());
             assertThat(logged.toString(StandardCharsets.UTF_8))
-                    .contains("gid=order-17", "docs/outside-calls.md")
+                    .contains("gid=order-17", "coordctl outside show order-17/1")
                     .contains(service.keys());
 
-            jdbi.useHandle(handle -> handle.execute(statementOfThePage()));
+            BranchAdmin admin = opened.get(0).admin();
+            BranchDetails branch = admin.needingAttention(1).get(0);
+            assertThat(admin.settle(branch.id(), branch.revision(), true, "ada", "captured once"))
+                    .isTrue();
             assertThat(tcc.admin().retry("order-17")).isTrue();
 
             Patiently.await(
@@ -275,15 +277,6 @@ class OutsideParticipantTest {
         } finally {
             System.setErr(err);
         }
-    }
-
-    private static String statementOfThePage() throws IOException {
-        return Pattern.compile("(?s)UPDATE coordkit_tcc_outside.*?;")
-                .matcher(Files.readString(Path.of("../docs/outside-calls.md")))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group();
     }
 
     @Test

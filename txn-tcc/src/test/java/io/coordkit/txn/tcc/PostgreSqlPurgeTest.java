@@ -40,7 +40,7 @@ class PostgreSqlPurgeTest {
         connection = source.getConnection();
         sql = Statements.on(connection);
         Table guard = Tables.of(sql, Optional.empty()).create(sql, GuardTable.NAME, GuardedParticipant.class);
-        table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true), "stock");
+        table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true, true), "stock");
         sql.update("ALTER TABLE coordkit_tcc_guard SET (autovacuum_enabled = false)");
         sql.update("INSERT INTO coordkit_tcc_guard SELECT n, '1', 'stock', 2, 1, '', NULL, 'home', 'first/1', 0, NULL,"
                 + " 0, 1, CASE WHEN n % 4 = 0 THEN 1 ELSE " + sql.dialect().nowMillis()

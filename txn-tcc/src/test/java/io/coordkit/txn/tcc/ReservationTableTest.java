@@ -19,10 +19,10 @@ class ReservationTableTest {
             Statements sql = Statements.on(handle.getConnection());
             Table guard = Tables.of(sql, Optional.empty()).create(sql, GuardTable.NAME, GuardedParticipant.class);
             handle.execute("INSERT INTO coordkit_tcc_guard SELECT 'gid-' || x, '1', 'stock', 2, 1, '', NULL, 'home',"
-                    + " 'first/1', 0, NULL, 0, 1, x, NULL, NULL FROM SYSTEM_RANGE(1, 1000)");
+                    + " 'first/1', 0, NULL, 0, 1, x, NULL, NULL, NULL FROM SYSTEM_RANGE(1, 1000)");
             handle.execute("UPDATE coordkit_tcc_guard SET state = 1, due_ms = 5 WHERE gid = 'gid-7'");
             handle.execute("SET QUERY_STATISTICS TRUE");
-            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true), "stock");
+            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true, true), "stock");
             assertThat(table.open(sql, 10)).extracting(Reservation::gid).containsExactly("gid-7");
             assertThat(table.due(sql, 10))
                     .extracting(due -> due.reservation().gid())

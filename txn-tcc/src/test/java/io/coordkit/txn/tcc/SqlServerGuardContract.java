@@ -81,7 +81,7 @@ abstract class SqlServerGuardContract extends ParticipantContract {
             handle.useTransaction(same -> rows.execute());
             Statements sql = Statements.on(handle.getConnection());
             Table guard = Tables.of(sql, Optional.empty()).find(sql, GuardTable.NAME);
-            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true), "purging");
+            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true, true), "purging");
             Runnable unlock = lock("Purged", "locked");
             try {
                 assertThat(table.purge(sql, Duration.ofDays(1), 2 * ended)).isEqualTo(ended);

@@ -1,0 +1,19 @@
+package io.coordkit.txn.internal;
+
+import io.coordkit.txn.BranchAdmin;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A part of an application through which the console finds the participants of this process. */
+public interface BranchAdmins {
+    List<BranchAdmin> branchAdmins();
+
+    /** Returns those of all parts that have some, each once. */
+    static List<BranchAdmin> of(Collection<?> parts) {
+        return parts.stream()
+                .flatMap(part -> part instanceof BranchAdmins owner ? owner.branchAdmins().stream() : Stream.empty())
+                .distinct()
+                .toList();
+    }
+}

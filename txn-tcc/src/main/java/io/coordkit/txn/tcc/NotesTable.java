@@ -1,0 +1,110 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.tcc.BranchNotes.Stop;
+import io.coordkit.txn.tcc.GuardRow.State;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The SQL statements on the notes of branches, and those for operators. They work on both tables of participants. */
+record NotesTable(GuardLayout layout) {
+    /** Stores the state and the notes of a row that this transaction has locked. */
+    void store(Statements sql, BranchKey key, State state, BranchNotes notes) throws SQLException {
+        if (!state.isStopped()) {
+            notes.stop = Stop.DOUBT; // an earlier release may stop the branch next
+        }
+        sql.update(
+                "UPDATE " + layout.table() + " SET " + change(state, notes) + layout.ifNotes(", notes = ?")
+                        + GuardTable.ONE,
+                layout.hasNotes() ? List.of(notes.toBytes()) : List.of(),
+                key.values());
+    }
+
+    private String change(State state, BranchNotes notes) {
+        String now = layout.dialect().nowMillis();
+        int code = state == State.TRIED && layout.isOutside() && notes.mustBeRead()
+                ? GuardRow.OPEN_WITH_NOTES
+                : state.code;
+        String change = "state = " + code + ", updated_ms = ";
+        if (code > GuardRow.DOUBT) {
+            return change + GuardTable.NEVER;
+        }
+        return state == State.TRIED
+                ? change + "LEAST(updated_ms, " + now + ")"
+                : change + now + ", payload = NULL, due_ms = NULL";
+    }
+
+    /** Stores that a try has succeeded, as an operator says. */
+    void storeSuccess(Statements sql, BranchKey key, Optional<Payload> result) throws SQLException {
+        if (layout.isOutside()) {
+            set(sql, key, "answer = ?", OutsideTable.RESERVED);
+        }
+        if (result.isPresent()) {
+            set(sql, key, "result = ?", result.get().toByteArray());
+        }
+    }
+
+    /** Lets the memory of an outside service count from this time, because the confirm or cancel has a new key. */
+    void storeKeyTime(Statements sql, BranchKey key, Instant time) throws SQLException {
+        set(sql, key, "decided_ms = ?", time.toEpochMilli());
+    }
+
+    void storeNextInquiry(Statements sql, BranchKey key, Instant time) throws SQLException {
+        set(sql, key, "due_ms = ?", time.toEpochMilli());
+    }
+
+    private void set(Statements sql, BranchKey key, String change, Object value) throws SQLException {
+        sql.update("UPDATE " + layout.table() + " SET " + change + GuardTable.ONE, value, key.values());
+    }
+
+    Optional<StoredBranch> find(Statements sql, BranchKey key) throws SQLException {
+        return sql.first(this::branch, select() + GuardTable.ONE, key.values());
+    }
+
+    Optional<StoredBranch> lock(Statements sql, BranchKey key) throws SQLException {
+        return sql.first(this::branch, select() + GuardTable.ONE + " FOR UPDATE", key.values());
+    }
+
+    /** Lists open and stopped branches. Each half of the query has an index, so the ended ones are not read. */
+    List<StoredBranch> list(Statements sql, Optional<String> participant, BranchKey after, int limit)
+            throws SQLException {
+        String wanted = GuardTable.NEVER + " AND (gid > ? OR (gid = ? AND branch > ?))"
+                + (participant.isPresent() ? " AND participant = ?" : "");
+        List<String> values = new ArrayList<>(List.of(after.gid(), after.gid(), after.branch()));
+        participant.ifPresent(values::add);
+        return sql.list(
+                this::branch,
+                select() + " WHERE due_ms > 0 AND updated_ms <> " + wanted + " UNION ALL " + select()
+                        + " WHERE state NOT IN (2, 3) AND updated_ms = " + wanted + " ORDER BY gid, branch LIMIT ?",
+                values,
+                values,
+                limit);
+    }
+
+    private String select() {
+        return "SELECT gid, branch, participant, home, state, deadline_ms, "
+                + layout.dialect().nowMillis() + " AS now_ms" + layout.ifNotes(", notes")
+                + (layout.isOutside() ? ", answer, decision" : "") + " FROM " + layout.table();
+    }
+
+    private StoredBranch branch(ResultSet row) throws SQLException {
+        BranchNotes notes = layout.notes(row);
+        boolean isOutside = layout.isOutside();
+        return new StoredBranch(
+                BranchKey.of(row),
+                row.getString("participant"),
+                row.getString("home"),
+                isOutside,
+                layout.state(row),
+                isOutside ? row.getInt("answer") : OutsideTable.UNKNOWN,
+                isOutside ? OutsideTable.decision(row) : notes.decision,
+                notes,
+                Instant.ofEpochMilli(row.getLong("deadline_ms")),
+                Instant.ofEpochMilli(row.getLong("now_ms")));
+    }
+}

@@ -1,0 +1,163 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.CoordException;
+import io.coordkit.internal.BoundedClose;
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.Secrets;
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.tcc.BranchNotes.Stop;
+import io.coordkit.txn.tcc.GuardRow.State;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the repeats of confirms and cancels that fail, and those that kill their process. A first call costs nothing.
+ *
+ * <p>Before a repeat runs, the process commits its id to the branch's notes. It removes the id if the repeat returns
+ * without ending the branch. So the other ids there are those of dead processes, or of processes in which the call
+ * still runs. With too many of them, the branch is stopped. If one of these calls returns after all, it continues.
+ *
+ * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a {@link SuspectTurn}, and is
+ * counted again only when it has that turn. Thread-safe.
+ */
+final class RepeatedEnds {
+    /** The first call is not counted, so one more process may have died. */
+    private static final int MAX_DEATHS = 4;
+
+    private static final Duration MAX_CLOSE = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+
+    private final String process = UUID.randomUUID().toString();
+    private final Set<BranchCall> running = ConcurrentHashMap.newKeySet();
+    private final RowTransactions database;
+    private final GuardLayout layout;
+    private final GuardTable rows;
+    private final NotesTable table;
+    private final SuspectTurn turn;
+    private final Threads threads;
+
+    private enum Admission {
+        /** The guard answers the call without the application's code. */
+        UNCOUNTED,
+        COUNTED,
+        NEEDS_TURN
+    }
+
+    RepeatedEnds(ParticipantRuntime runtime, RowTransactions database, GuardLayout layout) {
+        this.database = database;
+        this.layout = layout;
+        this.rows = new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
+        this.table = new NotesTable(layout);
+        this.turn = new SuspectTurn(runtime.scheduler());
+        this.threads = runtime.client().threads();
+    }
+
+    /** Runs the work for any call. */
+    TryReply run(BranchCall call, Supplier<TryReply> work) {
+        boolean isEnd = call.operation() == Operation.CONFIRM || call.operation() == Operation.CANCEL;
+        // After a takeover, attempts count from 1 again.
+        boolean isRepeat = call.attempt() > 1 || call.epoch() > 1;
+        return isEnd && isRepeat && layout.hasNotes() ? repeat(call, work, false) : work.get();
+    }
+
+    private TryReply repeat(BranchCall call, Supplier<TryReply> work, boolean hasTurn) {
+        return switch (database.run(call, sql -> admit(sql, call, hasTurn))) {
+            case UNCOUNTED -> work.get();
+            case COUNTED -> counted(call, work);
+            case NEEDS_TURN -> turn.run(call, () -> repeat(call, work, true));
+        };
+    }
+
+    private Admission admit(Statements sql, BranchCall call, boolean hasTurn) throws SQLException {
+        GuardRow row = rows.find(sql, call).orElse(null);
+        if (row == null
+                || row.state() != State.TRIED
+                || row.difference() != BranchIdentity.Difference.NONE
+                || call.epoch() < row.epoch()) {
+            return Admission.UNCOUNTED;
+        }
+        BranchNotes notes = row.notes();
+        notes.runners.remove(process);
+        notes.decision = State.after(call.operation());
+        if (notes.runners.size() >= MAX_DEATHS) {
+            notes.stopFor(Stop.DEATHS);
+            table.store(sql, BranchKey.of(call), State.TRY_IN_DOUBT, notes);
+            return Admission.UNCOUNTED;
+        }
+        if (!notes.runners.isEmpty() && !hasTurn) {
+            return Admission.NEEDS_TURN;
+        }
+        notes.runners.add(process);
+        table.store(sql, BranchKey.of(call), State.TRIED, notes);
+        return Admission.COUNTED;
+    }
+
+    private TryReply counted(BranchCall call, Supplier<TryReply> work) {
+        running.add(call);
+        try {
+            TryReply answer = work.get();
+            if (answer.reply() instanceof BranchReply.Refused) {
+                returned(call, null);
+            }
+            return answer;
+        } catch (Throwable e) { // whatever the application's code throws, the process has survived it
+            returned(call, e);
+            throw e;
+        } finally {
+            running.remove(call);
+        }
+    }
+
+    private void returned(BranchCall call, @Nullable Throwable failure) {
+        try {
+            if (database.run(call, sql -> storeReturn(sql, call, failure))) {
+                log.error(
+                        "{} needs attention: it has failed {} times, and is still repeated. {}",
+                        call,
+                        BranchNotes.FAILURES_FOR_ATTENTION,
+                        BranchKey.of(call).whatToDo(layout.isOutside()));
+            }
+        } catch (CoordException e) { // the next repeat in this process removes its id
+            log.debug("{}: the end of this repeat could not be stored", call, e);
+        }
+    }
+
+    /** Returns whether the branch begins to need attention. */
+    private boolean storeReturn(Statements sql, BranchCall call, @Nullable Throwable failure) throws SQLException {
+        GuardRow row = rows.find(sql, call).orElse(null);
+        if (row == null || !row.notes().runners.remove(process)) {
+            return false;
+        }
+        BranchNotes notes = row.notes();
+        if (failure != null) {
+            Throwable shown = LogText.printable(failure);
+            notes.failures++;
+            notes.lastError = LogText.brief(Secrets.hide(
+                    Objects.requireNonNullElse(shown.getCause(), shown).toString()));
+        }
+        State state = row.state() == State.TRY_IN_DOUBT && notes.stop == Stop.DEATHS ? State.TRIED : row.state();
+        table.store(sql, BranchKey.of(call), state, notes);
+        return failure != null && state == State.TRIED && notes.failures == BranchNotes.FAILURES_FOR_ATTENTION;
+    }
+
+    /** A planned close is no death, even if calls outlast it. */
+    void close() {
+        if (!running.isEmpty()) {
+            BoundedClose.run(threads, "participant", MAX_CLOSE, () -> running.forEach(call -> returned(call, null)));
+        }
+    }
+}

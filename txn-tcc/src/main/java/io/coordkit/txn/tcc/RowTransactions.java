@@ -1,0 +1,46 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.sql.SqlErrors;
+import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.spi.BranchCall;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Runs Coordkit's own short transactions on the row of a branch. Thread-safe. */
+record RowTransactions(Lane database, BranchTurns turns) {
+    private static final Duration RETRY_TIME = Duration.ofSeconds(10);
+    static final Repeats AFTER_CONTENTION = Repeats.afterContention(RETRY_TIME);
+
+    /** For a call, which its caller repeats after a failure. */
+    <T> T run(BranchCall call, Lane.Work<T> work) {
+        return turns.run(call.gid(), call.branch(), RETRY_TIME, () -> inTransaction(call, work))
+                .orElseThrow(() -> stillRunning(call));
+    }
+
+    /** For an operator. Failures are those of {@link Lane#call}. */
+    <T> T change(BranchKey key, Lane.Work<T> work) {
+        Supplier<T> change = () -> database.call(AFTER_CONTENTION, sql -> sql.inTransaction(() -> work.run(sql)));
+        return turns.run(key.gid(), key.branch(), RETRY_TIME, change).orElseThrow(() -> stillRunning(key));
+    }
+
+    private <T> T inTransaction(BranchCall call, Lane.Work<T> work) {
+        try {
+            return AFTER_CONTENTION.run(attempt -> database.once(sql -> sql.inTransaction(() -> work.run(sql))));
+        } catch (RefusedException | OtherBranchException e) {
+            throw e;
+        } catch (RuntimeException | SQLException e) {
+            String failed = call + " failed in the participant's database: " + e;
+            throw SqlErrors.isContention(e) ? new ParticipantBusyException(failed, e) : new TxnException(failed, e);
+        }
+    }
+
+    static ParticipantBusyException stillRunning(Object call) {
+        return new ParticipantBusyException(call + ": an earlier call of this branch is still running", null);
+    }
+}

@@ -1,0 +1,219 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.Secrets;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.Tables;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.txn.BranchAdmin;
+import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.TxnAdmin;
+import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.tcc.BranchNotes.Stop;
+import io.coordkit.txn.tcc.GuardRow.State;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
+final class SqlBranchAdmin implements BranchAdmin {
+    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+    private static final int PAGE = 1_000;
+    private static final int MAX_NAME = 100;
+
+    private final RowTransactions rows;
+    private final GuardLayout layout;
+    private final NotesTable table;
+    private final Optional<String> participant;
+
+    /** Changes the notes and other columns of a branch, and returns its next state. */
+    @FunctionalInterface
+    private interface Change {
+        State apply(Statements sql, StoredBranch branch) throws SQLException;
+    }
+
+    /** @param participant empty for all participants of the table */
+    SqlBranchAdmin(RowTransactions rows, GuardLayout layout, Optional<String> participant) {
+        this.rows = rows;
+        this.layout = layout;
+        this.table = new NotesTable(layout);
+        this.participant = participant;
+    }
+
+    static List<BranchAdmin> open(DataSource source, Optional<String> schema) {
+        SqlClient client = new SqlClient(source, "The participants' database");
+        return client.inspect(schema, (sql, tables) -> {
+            RowTransactions rows = new RowTransactions(
+                    client.lane(Lane.Use.STATEMENTS, Limits.MINUTE), new BranchTurns(sql.dialect()));
+            List<BranchAdmin> admins = new ArrayList<>();
+            for (String name : List.of(GuardTable.NAME, OutsideTable.NAME)) {
+                GuardLayout.find(sql, tables.find(sql, name))
+                        .ifPresent(found -> admins.add(new SqlBranchAdmin(rows, found, Optional.empty())));
+            }
+            return List.copyOf(admins);
+        });
+    }
+
+    @Override
+    public boolean isOutside() {
+        return layout.isOutside();
+    }
+
+    @Override
+    public List<BranchDetails> list(String after, int limit) {
+        requirePositive(limit);
+        BranchKey last = after.isEmpty() ? new BranchKey(" ", " ") : BranchKey.parse(after);
+        return List.copyOf(read(sql -> table.list(sql, participant, last, limit)));
+    }
+
+    @Override
+    public List<BranchDetails> needingAttention(int limit) {
+        requirePositive(limit);
+        return Stream.iterate(
+                        list("", PAGE),
+                        page -> !page.isEmpty(),
+                        page -> page.size() < PAGE
+                                ? List.of()
+                                : list(page.get(PAGE - 1).id(), PAGE))
+                .flatMap(List::stream)
+                .filter(branch -> !branch.problem().isEmpty())
+                .limit(limit)
+                .toList();
+    }
+
+    private static void requirePositive(int limit) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit must be 1 or greater, was " + limit);
+        }
+    }
+
+    @Override
+    public Optional<BranchDetails> show(String id) {
+        BranchKey key = BranchKey.parse(id);
+        return read(sql -> table.find(sql, key)).filter(this::isOwn).map(BranchDetails.class::cast);
+    }
+
+    private <T> T read(Lane.Work<T> query) {
+        return rows.database().call(RowTransactions.AFTER_CONTENTION, query);
+    }
+
+    private boolean isOwn(StoredBranch branch) {
+        return participant.map(branch.participant()::equals).orElse(true);
+    }
+
+    @Override
+    public boolean stop(String id, String revision, String who, String why) {
+        return act(id, revision, event("stopped", who, why), (sql, branch) -> {
+            require(branch.canStop(), branch, "has no call that is being repeated");
+            branch.notes().stopFor(Stop.OPERATOR);
+            return State.TRY_IN_DOUBT;
+        });
+    }
+
+    @Override
+    public boolean retry(String id, String revision, String who, String why) {
+        return act(id, revision, event("retried", who, why), (sql, branch) -> {
+            require(branch.canRetry(), branch, "cannot be retried");
+            branch.notes().forgetRepeats();
+            return State.TRIED;
+        });
+    }
+
+    @Override
+    public boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
+        String event = event(tookEffect ? "settled with effect" : "settled without effect", who, why);
+        return act(id, revision, event, (sql, branch) -> settleRow(sql, branch, tookEffect, Optional.empty()));
+    }
+
+    @Override
+    public boolean settle(String id, String revision, byte[] result, String who, String why) {
+        Optional<Payload> given = Optional.of(Payload.of(result));
+        String event = event("settled with a result", who, why);
+        return act(id, revision, event, (sql, branch) -> settleRow(sql, branch, true, given));
+    }
+
+    private State settleRow(Statements sql, StoredBranch branch, boolean tookEffect, Optional<Payload> result)
+            throws SQLException {
+        require(branch.stored().isStopped(), branch, "only a stopped call can be settled");
+        require(branch.canSettle(tookEffect), branch, "that would contradict what it has stored");
+        require(result.isEmpty() || branch.takesResult(), branch, "its call takes no result");
+        branch.notes().settlements++;
+        branch.notes().forgetRepeats();
+        if (!branch.isAtTry()) {
+            return tookEffect ? State.after(branch.call().orElseThrow()) : reopenWithNewKey(sql, branch);
+        }
+        if (!tookEffect) {
+            return State.CANCELLED;
+        }
+        if (branch.takesResult()) {
+            table.storeSuccess(sql, branch.key(), result);
+            branch.notes().isUnchecked = isOutside();
+        }
+        return reopenWithNewKey(sql, branch); // a cancel may have used its key without the result
+    }
+
+    private State reopenWithNewKey(Statements sql, StoredBranch branch) throws SQLException {
+        if (isOutside() && branch.end().isPresent()) {
+            branch.notes().generation++;
+            table.storeKeyTime(sql, branch.key(), branch.now());
+        }
+        return State.TRIED;
+    }
+
+    private boolean act(String id, String revision, String event, Change change) {
+        BranchKey key = BranchKey.parse(id);
+        requireNotes();
+        boolean isDone = rows.change(key, sql -> {
+            StoredBranch branch = table.lock(sql, key).filter(this::isOwn).orElse(null);
+            if (branch == null || !branch.revision().equals(revision)) {
+                return false;
+            }
+            State next = change.apply(sql, branch);
+            branch.notes().record(branch.now(), BranchAdvice.name(branch.call().orElseThrow()) + " " + event);
+            table.store(sql, key, next, branch.notes());
+            if (next == State.TRIED) {
+                table.storeNextInquiry(sql, key, branch.now());
+            }
+            return true;
+        });
+        if (isDone) {
+            log.warn("Branch {}: its call was {}", key, event);
+        }
+        return isDone;
+    }
+
+    private void requireNotes() {
+        if (!layout.hasNotes()) {
+            String name = layout.table().shown();
+            throw new ConfigurationException(read(sql ->
+                            Tables.missingColumns(sql, layout.table(), GuardedParticipant.class))
+                    .map(change -> "Table " + name + " lacks the column notes. Run this statement, then restart the"
+                            + " participants: " + layout.dialect().alterTable(name, List.of(change)))
+                    .orElse("Table " + name + " has got the column notes after this process started. Restart it"));
+        }
+    }
+
+    private static String event(String action, String who, String why) {
+        if (who.isBlank() || who.length() > MAX_NAME) {
+            throw new IllegalArgumentException("who must be 1 to " + MAX_NAME + " characters, was " + who.length());
+        }
+        return action + " by " + LogText.line(Secrets.hide(who) + ": " + Secrets.hide(TxnAdmin.requireReason(why)));
+    }
+
+    private void require(boolean fits, StoredBranch branch, String otherwise) {
+        if (!fits) {
+            throw new IllegalStateException(branch + " is " + branch.state() + ", and " + otherwise + ". See: "
+                    + TxnCommands.branch(isOutside(), "show", branch.id()));
+        }
+    }
+}

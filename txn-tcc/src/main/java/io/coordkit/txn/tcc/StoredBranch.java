@@ -1,0 +1,150 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.BranchNotes.Stop;
+import io.coordkit.txn.tcc.GuardRow.State;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A branch's row as operators see it, and the rules for what they may do with it.
+ *
+ * <p>Operators never choose between confirm and cancel. A row has its decision only from a coordinator or a log.
+ * Without one, they can end it only if its try has never voted yes, so that no commit can include it.
+ *
+ * @param answer the column of {@link OutsideTable}; unknown for other branches
+ * @param decision the end that has begun; {@code TRIED} if none is known
+ * @param now when the row was read
+ */
+record StoredBranch(
+        BranchKey key,
+        String participant,
+        String home,
+        boolean isOutside,
+        State stored,
+        int answer,
+        State decision,
+        BranchNotes notes,
+        Instant deadline,
+        Instant now)
+        implements BranchDetails {
+
+    @Override
+    public String id() {
+        return key.toString();
+    }
+
+    @Override
+    public String gid() {
+        return key.gid();
+    }
+
+    @Override
+    public String state() {
+        return switch (stored) {
+            case TRIED -> "open";
+            case CONFIRMED -> "confirmed";
+            case CANCELLED -> "cancelled";
+            case TRY_IN_DOUBT, CONFIRM_IN_DOUBT, CANCEL_IN_DOUBT -> "stopped";
+        };
+    }
+
+    @Override
+    public Optional<Operation> call() {
+        return switch (stored) {
+            case CONFIRMED, CANCELLED -> Optional.empty();
+            case CONFIRM_IN_DOUBT -> Optional.of(Operation.CONFIRM);
+            case CANCEL_IN_DOUBT -> Optional.of(Operation.CANCEL);
+            case TRIED -> awaitedCall();
+            case TRY_IN_DOUBT -> Optional.of(awaitedCall().orElse(Operation.TRY));
+        };
+    }
+
+    private Optional<Operation> awaitedCall() {
+        return isOutside && answer == OutsideTable.UNKNOWN ? Optional.of(Operation.TRY) : end();
+    }
+
+    Optional<Operation> end() {
+        return decision == State.TRIED
+                ? Optional.empty()
+                : Optional.of(decision == State.CONFIRMED ? Operation.CONFIRM : Operation.CANCEL);
+    }
+
+    boolean isAtTry() {
+        return call().equals(Optional.of(Operation.TRY));
+    }
+
+    /** Whether the call is a try whose answer is not stored. */
+    boolean takesResult() {
+        return isAtTry() && answer == OutsideTable.UNKNOWN;
+    }
+
+    /** Includes the columns that earlier releases change, because these leave the notes alone. */
+    @Override
+    public String revision() {
+        return notes.revision + "." + stored.code + answer + decision.code;
+    }
+
+    @Override
+    public String problem() {
+        return BranchAdvice.problem(this);
+    }
+
+    @Override
+    public List<String> advice() {
+        return BranchAdvice.steps(this);
+    }
+
+    @Override
+    public String lastError() {
+        return notes.lastError;
+    }
+
+    @Override
+    public Map<String, String> keys() {
+        Map<String, String> keys = new LinkedHashMap<>();
+        if (isOutside) {
+            keys.put("try", OutsideCall.key(home, key, Operation.TRY, 0));
+            end().ifPresent(end -> {
+                for (int generation = 0; generation <= notes.generation; generation++) {
+                    String name = BranchAdvice.name(end) + (generation == 0 ? "" : " " + (generation + 1));
+                    keys.put(name, OutsideCall.key(home, key, end, generation));
+                }
+            });
+        }
+        return Collections.unmodifiableMap(keys);
+    }
+
+    @Override
+    public List<String> history() {
+        return List.copyOf(notes.history);
+    }
+
+    @Override
+    public boolean canStop() {
+        return stored == State.TRIED && call().isPresent();
+    }
+
+    @Override
+    public boolean canRetry() {
+        return stored == State.TRY_IN_DOUBT && (notes.stop == Stop.OPERATOR || notes.stop == Stop.DEATHS);
+    }
+
+    @Override
+    public boolean canSettle(boolean tookEffect) {
+        if (stored != State.TRY_IN_DOUBT) {
+            return stored.isStopped() && tookEffect; // an ended branch has no request any more, so nothing can repeat
+        }
+        return !isAtTry() || answer != (tookEffect ? OutsideTable.REFUSED : OutsideTable.RESERVED);
+    }
+
+    @Override
+    public String toString() {
+        return "Branch '" + id() + "' of participant '" + participant + "'";
+    }
+}

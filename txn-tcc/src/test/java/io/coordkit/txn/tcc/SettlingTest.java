@@ -1,0 +1,251 @@
+package io.coordkit.txn.tcc;
+
+import static io.coordkit.txn.spi.Operation.CANCEL;
+import static io.coordkit.txn.spi.Operation.CONFIRM;
+import static io.coordkit.txn.spi.Operation.TRY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.txn.PaymentService;
+import io.coordkit.txn.BranchAdmin;
+import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.spi.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The races and limits of settling an outside call. The tests of coordctl follow the printed advice. */
+class SettlingTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final String ID = "shop/order/1";
+
+    private final HikariDataSource pool = OutsideDatabase.open(OutsideDatabase.h2(), 3);
+    private final PaymentService service = new PaymentService(false);
+    private final List<GuardedParticipant> opened = new ArrayList<>();
+    private final GuardedParticipant participant = open();
+    private final BranchAdmin admin = participant.admin();
+    private final CountDownLatch resume = new CountDownLatch(1);
+
+    @AfterEach
+    void close() {
+        resume.countDown();
+        opened.forEach(GuardedParticipant::close);
+        pool.close();
+    }
+
+    private GuardedParticipant open() {
+        opened.add(PaymentSteps.participant(pool, service, Duration.ofDays(1))
+                .asksNobody()
+                .open());
+        return opened.get(opened.size() - 1);
+    }
+
+    private String send(Operation operation) {
+        return BranchCalls.begin(participant, "shop/order", operation, 2).join();
+    }
+
+    private void fail(Operation operation, boolean afterEffect) {
+        service.use((any, isAnswer) -> {
+            if (isAnswer == afterEffect) {
+                throw new IOException("no answer from https://shop:hush@provider\n\0");
+            }
+        });
+        assertThat(send(operation)).isEqualTo("failed");
+        service.use((any, isAnswer) -> {});
+    }
+
+    /** Begins a call in another process. It reaches the service only after {@link #resume}. */
+    private CompletableFuture<String> pause(Operation operation) {
+        AtomicBoolean isPaused = new AtomicBoolean();
+        service.use((any, isAnswer) -> {
+            if (!isPaused.getAndSet(true)) {
+                resume.await();
+            }
+        });
+        CompletableFuture<String> answer = BranchCalls.begin(open(), "shop/order", operation, 2);
+        Patiently.await("the pause", LONG, isPaused::get);
+        return answer;
+    }
+
+    private BranchDetails branch() {
+        return admin.show(ID).orElseThrow();
+    }
+
+    private void stop() {
+        assertThat(admin.stop(ID, branch().revision(), "ada", "to check")).isTrue();
+    }
+
+    private void settle(boolean tookEffect) {
+        assertThat(admin.settle(ID, branch().revision(), tookEffect, "eve", "checked\nrunner \u20ac"))
+                .isTrue();
+    }
+
+    private void execute(String sql) {
+        Jdbi.create(pool).useHandle(handle -> handle.execute(sql));
+    }
+
+    @Test
+    void anOutage_isListed_andEndsByItself() {
+        send(TRY);
+        for (int i = 0; i < BranchNotes.FAILURES_FOR_ATTENTION; i++) {
+            assertThat(admin.needingAttention(1)).isEmpty();
+            fail(CONFIRM, true);
+        }
+        assertThat(admin.needingAttention(9)).extracting(BranchDetails::id).containsExactly(ID);
+        assertThat(participant.reservations(9)).hasSize(1);
+        assertThat(branch().lastError()).contains("no answer").doesNotContain("hush");
+
+        assertThat(send(CONFIRM)).isEqualTo("done");
+        assertThat(service.payments()).isOne();
+        assertThat(admin.list("", 9)).isEmpty();
+    }
+
+    @Test
+    void onlyAStoppedCall_canBeSettled_andARetryKeepsItsKey() {
+        send(TRY);
+        fail(CONFIRM, true);
+        assertThatThrownBy(() -> settle(false)).hasMessageContaining("only a stopped call");
+        stop();
+        assertThat(send(CONFIRM)).isEqualTo("HEURISTIC");
+        assertThat(service.keys()).hasSize(2);
+
+        assertThat(admin.retry(ID, branch().revision(), "ada", "it is up")).isTrue();
+        assertThat(send(CONFIRM)).isEqualTo("done");
+        assertThat(service.payments()).isOne();
+    }
+
+    @Test
+    void aRepeatAfterNoEffect_hasOneNewKey_withAMemoryOfItsOwn() {
+        send(TRY);
+        fail(CONFIRM, false);
+        execute("UPDATE coordkit_tcc_outside SET decided_ms = 1");
+        assertThat(send(CONFIRM)).isEqualTo("HEURISTIC");
+        assertThatThrownBy(() -> admin.retry(ID, branch().revision(), "ada", "x"))
+                .hasMessageContaining("cannot be retried");
+        settle(false);
+
+        assertThat(send(CANCEL)).isEqualTo("WRONG_STATE");
+        fail(CONFIRM, true);
+        assertThat(send(CONFIRM)).isEqualTo("done");
+        Map<String, String> keys = branch().keys();
+        assertThat(keys.values()).hasSize(3).doesNotHaveDuplicates();
+        assertThat(service.keys()).containsExactly(keys.get("try"), keys.get("confirm 2"), keys.get("confirm 2"));
+        assertThat(branch().history())
+                .singleElement()
+                .asString()
+                .endsWith("confirm settled without effect by eve: checked runner \u20ac");
+    }
+
+    @Test
+    void aSuccessDuringTheCheck_refusesTheSettling() {
+        send(TRY);
+        CompletableFuture<String> late = pause(CONFIRM);
+        stop();
+        String seen = branch().revision();
+        resume.countDown();
+        late.join();
+
+        assertThat(admin.settle(ID, seen, false, "ada", "not captured")).isFalse();
+        assertThat(branch().history().get(1)).endsWith("confirm succeeded late");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRY, false", "TRY, true", "CONFIRM, false", "CONFIRM, true", "CANCEL, false"})
+    void aSuccessAfterTheSettling_needsAttentionAgain(Operation operation, boolean tookEffect) {
+        if (operation != TRY) {
+            send(TRY);
+        }
+        CompletableFuture<String> late = pause(operation);
+        stop();
+        settle(tookEffect);
+        assertThat(admin.needingAttention(1)).isEmpty();
+        resume.countDown();
+
+        assertThat(late.join()).isEqualTo("HEURISTIC");
+        assertThat(admin.needingAttention(1).get(0).problem()).contains("after the branch was settled");
+        assertThat(branch().canRetry()).isFalse();
+        settle(true);
+        assertThat(admin.needingAttention(1)).isEmpty();
+    }
+
+    @Test
+    void aTryThatMayHaveVotedYes_orAnEnd_cannotBeTakenBack() {
+        send(TRY);
+        execute("UPDATE coordkit_tcc_outside SET state = 4");
+        assertThatThrownBy(() -> settle(false)).hasMessageContaining("contradict");
+        assertThatThrownBy(() -> admin.settle(ID, branch().revision(), new byte[1], "ada", "x"))
+                .hasMessageContaining("takes no result");
+        settle(true);
+        assertThat(send(CONFIRM)).isEqualTo("done");
+
+        execute("UPDATE coordkit_tcc_outside SET state = 5");
+        assertThatThrownBy(() -> settle(false)).hasMessageContaining("contradict");
+    }
+
+    @Test
+    void aMissingOrUnreadableResult_isAskedForAgain() {
+        fail(TRY, true);
+        stop();
+        settle(true);
+        assertThat(send(TRY)).isEqualTo("HEURISTIC");
+        admin.settle(ID, branch().revision(), new byte[] {(byte) 0xff}, "ada", "x");
+        assertThat(send(CANCEL)).isEqualTo("HEURISTIC");
+        assertThat(branch().problem()).contains("result");
+
+        admin.settle(ID, branch().revision(), Codec.text().write("authorisation-1"), "ada", "x");
+        assertThat(send(CANCEL)).isEqualTo("done");
+        assertThat(service.openAuthorisations()).isZero();
+    }
+
+    @Test
+    void callsThatOnlyHangInManyProcesses_continueWhenOneReturns() {
+        send(TRY);
+        List<CompletableFuture<String>> hanging =
+                Stream.generate(() -> pause(CONFIRM)).limit(4).toList();
+        assertThat(send(CONFIRM)).isEqualTo("HEURISTIC");
+        resume.countDown();
+        hanging.forEach(CompletableFuture::join);
+
+        assertThat(send(CONFIRM)).isEqualTo("done");
+        assertThat(service.payments()).isOne();
+    }
+
+    @Test
+    void aPlannedClose_isNoDeath() {
+        send(TRY);
+        assertThat(pause(CONFIRM)).isNotDone();
+        assertThat(((StoredBranch) branch()).notes().runners).hasSize(1);
+        opened.get(1).close();
+
+        Patiently.await(
+                "no death is counted",
+                LONG,
+                () -> ((StoredBranch) branch()).notes().runners.isEmpty());
+    }
+
+    @Test
+    void aTableWithoutNotes_works_andSettlingNamesTheStatement() {
+        participant.close();
+        execute("ALTER TABLE coordkit_tcc_outside DROP COLUMN notes");
+        GuardedParticipant without = open();
+        assertThat(BranchCalls.begin(without, "shop/order", TRY, 1).join()).isEqualTo("done");
+        assertThat(without.admin().list("", 9)).hasSize(1);
+
+        assertThatThrownBy(() -> without.admin().stop(ID, "", "ada", "x")).hasMessageContaining("ALTER TABLE");
+        assertThat(BranchCalls.begin(without, "shop/order", CONFIRM, 2).join()).isEqualTo("done");
+    }
+}
