@@ -14,6 +14,7 @@ import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
 import io.coordkit.spring.ParticipantAutoConfiguration;
 import io.coordkit.spring.Participants;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
@@ -21,6 +22,7 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.TxnHandler;
 import io.coordkit.txn.http.TxnServer;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -32,6 +34,7 @@ import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -125,6 +128,17 @@ class BeanStartTest {
 
     private static Calls calls(ConfigurableApplicationContext context, String name) {
         return new Calls(context.getBean(Participants.class).endpoint(name), "home");
+    }
+
+    @Test
+    void theConsole_findsTheParticipants() {
+        runner.withBean(Plain.class).run(context -> {
+            List<BranchAdmin> admins = BranchAdmins.of(
+                    context.getBeanProvider(BranchAdmins.class).stream().toList());
+            assertThat(admins)
+                    .singleElement()
+                    .matches(admin -> admin.list("", 1).isEmpty());
+        });
     }
 
     private static <T> void assertEchoes(

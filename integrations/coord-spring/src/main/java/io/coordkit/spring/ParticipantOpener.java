@@ -3,14 +3,16 @@ package io.coordkit.spring;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Threads;
 import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -21,7 +23,7 @@ import org.springframework.util.ClassUtils;
  * Opens the {@link ServedParticipants} when all beans exist, and closes them before the beans that they use. Spring
  * calls its methods one after the other.
  */
-final class ParticipantOpener implements SmartInitializingSingleton, DisposableBean {
+final class ParticipantOpener implements SmartInitializingSingleton, DisposableBean, BranchAdmins {
     static final String NAME = "coordkitParticipantOpener";
 
     private final ServedParticipants served;
@@ -29,7 +31,7 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
     private final Environment environment;
     private final Threads threads;
     private final AskedLogs logs;
-    private final List<BranchEndpoint> opened = new ArrayList<>();
+    private final List<BranchEndpoint> opened = new CopyOnWriteArrayList<>();
 
     /** @param threads have the inheritable values of the thread that started the application */
     ParticipantOpener(
@@ -65,6 +67,11 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
             beans.getBean(ApplicationWork.class).include(participant.gate());
             each.opened().complete(participant);
         }
+    }
+
+    @Override
+    public List<BranchAdmin> branchAdmins() {
+        return BranchAdmins.of(opened);
     }
 
     @Override

@@ -25,8 +25,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the operators' view of the sagas or of the outbox at its first use, and again after a failure. It runs no saga,
- * delivers no message and creates nothing. Embedded H2 is open only during a call. Thread-safe.
+ * Opens the operators' view of sagas, messages or branches at its first use, and again after a failure. It runs no
+ * saga, delivers no message and creates nothing. Embedded H2 is open only during a call. Thread-safe.
  */
 final class AdminDatabase<A> implements Supplier<A> {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -42,15 +42,27 @@ final class AdminDatabase<A> implements Supplier<A> {
     private @Nullable DataSource source;
     private @Nullable A admin;
 
-    private AdminDatabase(Invocation call, String part, BiFunction<DataSource, Optional<String>, A> open) {
+    private static <A> AdminDatabase<A> of(
+            Invocation call, String part, BiFunction<DataSource, Optional<String>, A> open) {
         Optional<String> uri =
                 call.application().uri().filter(any -> !call.application().has(part));
         Settings settings = uri.isPresent()
                 ? call.application().part(part)
                 : call.application().require(part);
         String url = uri.orElseGet(() -> settings.requireText("database"));
-        String setting =
-                (uri.isPresent() ? "--uri" : settings.fullKey("database")) + " is '" + JdbcUrl.place(url) + "'";
+        return new AdminDatabase<>(
+                call, part, settings, uri.isPresent() ? "--uri" : settings.fullKey("database"), url, open);
+    }
+
+    /** @param key the setting or option that has given the URL */
+    AdminDatabase(
+            Invocation call,
+            String part,
+            Settings settings,
+            String key,
+            String url,
+            BiFunction<DataSource, Optional<String>, A> open) {
+        String setting = key + " is '" + JdbcUrl.place(url) + "'";
         if (!url.startsWith("jdbc:")) {
             throw new ConfigurationException(setting + ", but must be a JDBC URL");
         }
@@ -64,7 +76,7 @@ final class AdminDatabase<A> implements Supplier<A> {
     }
 
     static SagaSection sagas(Invocation call) {
-        return new SagaSection(new AdminDatabase<>(call, "sagas", (source, schema) -> {
+        return new SagaSection(of(call, "sagas", (source, schema) -> {
             SqlSagas.Builder builder = SqlSagas.builder(source);
             schema.ifPresent(builder::schema);
             return builder.openAdmin();
@@ -72,7 +84,7 @@ final class AdminDatabase<A> implements Supplier<A> {
     }
 
     static MessageSection messages(Invocation call) {
-        return new MessageSection(new AdminDatabase<>(call, "outbox", (source, schema) -> {
+        return new MessageSection(of(call, "outbox", (source, schema) -> {
             SqlOutbox.Builder builder = SqlOutbox.builder(source);
             schema.ifPresent(builder::schema);
             return builder.openAdmin();

@@ -27,6 +27,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
         subcommands = {
             LockCommand.class,
             TxnCommand.class,
+            BranchCommand.Reservations.class,
+            BranchCommand.Outside.class,
             InDoubtCommand.class,
             SagaCommand.class,
             MessageCommand.class,

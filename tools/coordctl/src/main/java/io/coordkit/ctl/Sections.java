@@ -11,6 +11,7 @@ final class Sections {
     static final List<Function<Invocation, List<? extends Section>>> ALL = List.of(
             // One entry for each subject, in the order of the page.
             TxnStores::sections,
+            ParticipantDatabase::sections,
             AdminDatabase::sections,
             call -> call.application().has("locks") ? List.of(LockName.section(call)) : List.of(),
             call -> IdSections.of(IdCommand.views(call)));

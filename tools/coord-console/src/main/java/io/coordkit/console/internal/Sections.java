@@ -23,6 +23,7 @@ public final class Sections {
         List<Section> sections = new ArrayList<>();
         // Transactions
         sections.addAll(TransactionSection.ofRunning(parts));
+        sections.addAll(BranchSection.ofRunning(parts));
 
         // Sagas and messages
         for (Sagas sagas : parts.all(Sagas.class)) {

@@ -8,6 +8,7 @@ import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.TxnLog;
 import java.time.Duration;
 import java.time.Instant;
@@ -161,11 +162,28 @@ final class TxnViews {
             return "Correct the data by hand, then run: " + TxnCommands.force(entry.gid(), state.isCommit());
         }
         if (entry.isMarked()) {
-            return "Repair the participant, then run: " + TxnCommands.retry(entry.gid());
+            return afterGivingUp(entry);
         }
         return entry.coordinator().equals(LogAccess.NOBODY)
                 ? "It was retried, and waits for a coordinator. Make sure that one with its participants is running"
                 : "Nothing, while a coordinator is running. It repeats the calls by itself";
+    }
+
+    /** A retry cannot end a refused call. It could even hide a heuristic outcome that its database has forgotten. */
+    private static String afterGivingUp(TxnEntry entry) {
+        String note = entry.status().note();
+        String retry = TxnCommands.retry(entry.gid());
+        String force = TxnCommands.force(entry.gid(), entry.status().state().isCommit());
+        if (note.contains(Code.HEURISTIC + ": ")) {
+            return entry.facts().kind().equals("tcc") || note.contains(" needs attention: ")
+                    ? "Settle the branch at its participant, as its refusal says. Then run: " + retry
+                    : "Make the data of the refusing branch fit the decision by hand. Then run: " + force;
+        }
+        if (note.contains(Code.WRONG_STATE + ": ")) {
+            return "If the participant's address is wrong, correct it and retry. Otherwise make the data of the"
+                    + " refusing branch fit the decision by hand. Then run: " + force;
+        }
+        return "Repair the participant, then run: " + retry;
     }
 
     private static void put(Map<String, Object> values, String name, String text) {

@@ -1,0 +1,49 @@
+package io.coordkit.console.internal;
+
+import io.coordkit.txn.BranchDetails;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Turns the branches of participants into rows and details. */
+final class BranchViews {
+    static final List<String> COLUMNS = List.of("id", "participant", "state", "call", "deadline");
+
+    private BranchViews() {}
+
+    static Row row(BranchDetails branch) {
+        Cells cells = new Cells()
+                .put("id", branch.id())
+                .put("participant", branch.participant())
+                .put("state", branch.state())
+                .putIfPresent("call", branch.call().map(call -> call.name().toLowerCase(Locale.ROOT)))
+                .put("deadline", branch.deadline());
+        List<String> actions = Stream.of(
+                        Map.entry(Settling.STOP, branch.canStop()),
+                        Map.entry(BranchSection.RETRY, branch.canRetry()),
+                        Map.entry(Settling.TOOK_EFFECT, branch.canSettle(true)),
+                        Map.entry(Settling.NO_EFFECT, branch.canSettle(false)))
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
+        return new Row(branch.id(), branch.revision(), cells.toMap(), actions, branch.problem(), branch.deadline());
+    }
+
+    static Detail detail(BranchDetails branch) {
+        Cells facts = new Cells().put("last error", branch.lastError());
+        branch.keys().forEach((name, key) -> facts.put("key of " + name, key));
+        facts.put("revision", branch.revision());
+        return new Detail(
+                row(branch),
+                facts.toMap(),
+                List.of(lines("history", "event", branch.history()), lines("what to do", "advice", branch.advice())));
+    }
+
+    private static Detail.Part lines(String name, String column, List<String> lines) {
+        return new Detail.Part(
+                name,
+                List.of(column),
+                lines.stream().map(line -> Map.<String, Object>of(column, line)).toList());
+    }
+}

@@ -1,0 +1,135 @@
+package io.coordkit.ctl;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.console.internal.BranchSection;
+import io.coordkit.console.internal.Order;
+import io.coordkit.console.internal.Settling;
+import io.coordkit.txn.Payload;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** The commands for the branches in a participant's database. Both kinds of participants have the same ones. */
+@Command(
+        subcommands = {
+            BranchCommand.Ls.class,
+            BranchCommand.Show.class,
+            BranchCommand.Stop.class,
+            BranchCommand.Retry.class,
+            BranchCommand.Settle.class
+        })
+abstract class BranchCommand {
+    private static final String ID =
+            "The gid and the branch, such as order-17/1. Put -- before one that begins with -.";
+
+    @Command(name = "outside", description = "Show, stop and settle the branches that call outside services.")
+    static final class Outside extends BranchCommand {}
+
+    @Command(name = "reservation", description = "Show, stop and settle the branches of other TCC participants.")
+    static final class Reservations extends BranchCommand {}
+
+    abstract static class OnBranches implements Subcommand {
+        @ParentCommand
+        private @Nullable BranchCommand kind;
+
+        /** Fails if the table is missing, because an empty list would hide a wrong database. */
+        BranchSection section(Invocation call) {
+            BranchSection section = new BranchSection(kind instanceof Outside, ParticipantDatabase.require(call));
+            if (!section.hasTable()) {
+                throw new ConfigurationException(section.title() + " have no table in this database, or the account may"
+                        + " not read it. Name the participant's database with --uri, and check coordkit.schema");
+            }
+            return section;
+        }
+    }
+
+    @Command(name = "ls", description = "List the branches that are open or need attention.")
+    static final class Ls extends OnBranches {
+        @Option(names = "--state", paramLabel = "attention", description = "Only those that need an operator.")
+        private String state = "";
+
+        @Option(
+                names = "--participant",
+                paramLabel = "P",
+                description = "Only those of the participant with this name.")
+        private String participant = "";
+
+        @Mixin
+        private final RowLimit limit = new RowLimit();
+
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            Map<String, String> filters = Map.of("state", state.toLowerCase(Locale.ROOT), "participant", participant);
+            return call.printer().list(section(call), filters, limit);
+        }
+    }
+
+    @Command(name = "show", description = "Show one branch, what is wrong, and what to do.")
+    static final class Show extends OnBranches {
+        @Parameters(paramLabel = "ID", description = ID)
+        private String id = "";
+
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            return call.printer().show(section(call), id);
+        }
+    }
+
+    abstract static class Change extends OnBranches {
+        @Parameters(paramLabel = "ID", description = ID)
+        private String id = "";
+
+        @Option(
+                names = "--reason",
+                paramLabel = "TEXT",
+                required = true,
+                description = "Why, in at most 300 characters. The branch keeps it with your name.")
+        private String reason = "";
+
+        @Option(
+                names = "--if-revision",
+                paramLabel = "R",
+                description = "Refuse unless the branch still has this revision, which show prints.")
+        String revision = "";
+
+        int act(Invocation call, String action, Optional<Payload> result) throws InterruptedException {
+            return call.printer().act(section(call), new Order(action, id, revision, call.operator(), reason, result));
+        }
+    }
+
+    @Command(name = "stop", description = "End the repeats of a call, so that you can check and settle it.")
+    static final class Stop extends Change {
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            return act(call, Settling.STOP, Optional.empty());
+        }
+    }
+
+    @Command(name = "retry", description = "Repeat a stopped call. If you have changed data, settle it instead.")
+    static final class Retry extends Change {
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            return act(call, BranchSection.RETRY, Optional.empty());
+        }
+    }
+
+    @Command(name = "settle", description = "Say what has happened to a stopped call. Needs --if-revision.")
+    static final class Settle extends Change {
+        @Mixin
+        private final Settlement settlement = new Settlement();
+
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            if (revision.isEmpty()) {
+                throw new IllegalArgumentException("Give --if-revision, as show has printed it before your check");
+            }
+            return act(call, settlement.action(), settlement.result());
+        }
+    }
+}
