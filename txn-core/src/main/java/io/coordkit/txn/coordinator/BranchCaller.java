@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.Shares;
@@ -70,7 +71,7 @@ final class BranchCaller {
             try {
                 if (!answer.isDone() && wanted.getAsBoolean()) {
                     called.set(true);
-                    reply = context.call(() -> deliver(endpoint, call, answer));
+                    reply = context.call(() -> CallLimit.announce(timeout, () -> deliver(endpoint, call, answer)));
                 } else {
                     answer.completeExceptionally(new CancellationException("the call is not needed any more"));
                 }

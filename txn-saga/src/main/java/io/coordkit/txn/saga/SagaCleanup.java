@@ -131,7 +131,8 @@ final class SagaCleanup {
         for (String name : participants) {
             SagaEndpoint endpoint =
                     Objects.requireNonNull(options.participants().get(name));
-            StepAttempt.requireDone(name, StepAttempt.answer(name, endpoint.forget(name, runs), options.callTimeout()));
+            StepAttempt.requireDone(
+                    name, StepAttempt.answer(name, () -> endpoint.forget(name, runs), options.callTimeout()));
         }
         store.call(sql -> {
             store.queues().forgotten(sql, sagas);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
 import io.coordkit.internal.WorkGate;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,12 +154,13 @@ final class StepAttempt<I> {
         SagaCall call =
                 SagaCall.of(row.start.run(), row.current().name(), row.id(), row.name(), type.name(), row.writtenAfter);
         if (isCompensation) {
-            requireDone(type.name(), answer(type.name(), endpoint.compensate(call), engine.options.callTimeout()));
+            requireDone(
+                    type.name(), answer(type.name(), () -> endpoint.compensate(call), engine.options.callTimeout()));
             return new SagaChange(row).undone();
         }
         Payload request = Payload.of(type.request().write(code.request().apply(new StepScope(stored), input())));
-        call = call.withRequest(request).withForwardOnly(row.current().role() == StepList.Role.THEN);
-        TryReply reply = answer(type.name(), endpoint.act(call), engine.options.callTimeout());
+        SagaCall action = call.withRequest(request).withForwardOnly(row.current().role() == StepList.Role.THEN);
+        TryReply reply = answer(type.name(), () -> endpoint.act(action), engine.options.callTimeout());
         if (reply.reply() instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.BUSINESS) {
             return refused(refusal, false);
         }
@@ -179,7 +182,8 @@ final class StepAttempt<I> {
     }
 
     /** Waits for the answer of a participant. Throws a {@link TxnException} if there is none. */
-    static <T> T answer(String participant, CompletionStage<T> stage, Duration timeout) {
+    static <T> T answer(String participant, Supplier<CompletionStage<T>> call, Duration timeout) {
+        CompletionStage<T> stage = CallLimit.announce(timeout, call::get);
         try {
             return Uninterruptibly.get(stage.toCompletableFuture(), timeout);
         } catch (ExecutionException e) {
