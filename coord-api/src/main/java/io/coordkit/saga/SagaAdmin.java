@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets operators list, retry, cancel and end sagas. It needs no definitions. Give only operators access. Thread-safe.
+ * Lets operators list, retry, cancel and end sagas, and settle their calls. It needs no definitions. Give only
+ * operators access. Thread-safe.
  *
  * <p>Each change takes the {@link SagaDetails#revision} that the operator saw. If the saga has changed since or is no
  * longer stored, the change does nothing and returns false. Otherwise {@code who} and {@code why} are stored with the
@@ -28,11 +29,47 @@ public interface SagaAdmin extends AutoCloseable {
 
     /**
      * Repeats the current action or compensation now, and counts its attempts from zero. The saga then needs no
-     * attention. If it needed attention for a call that may not be repeated safely, check that call's effects first.
+     * attention. Unless {@link SagaDetails#isRetrySafe}, check the call and settle it instead. After a forgotten key or
+     * a local step in doubt, a retry settles the call as having no effect.
+     *
+     * @throws IllegalStateException if the saga has finished, or a settled call has succeeded late
+     */
+    boolean retry(String id, String revision, String who, String why);
+
+    /**
+     * Ends the repeats of the current call, so that an operator can check and settle it. The saga then needs attention,
+     * also beyond its deadline. A local step that is running is rolled back. Another call that has begun may still take
+     * effect.
      *
      * @throws IllegalStateException if the saga has finished
      */
-    boolean retry(String id, String revision, String who, String why);
+    default boolean stop(String id, String revision, String who, String why) {
+        throw new UnsupportedOperationException("These sagas cannot be stopped");
+    }
+
+    /**
+     * Says what has happened to the {@link SagaDetails#stoppedCall}. Read the revision first, and then check the call.
+     * An aborted saga stays aborted. If the call succeeds afterwards, the saga needs attention again.
+     *
+     * @param tookEffect true if the call took effect, or its work was done by hand. The saga continues after it. False
+     *     if it has no effect, or was undone by hand. If the saga still needs the call, it repeats it with a new key
+     * @throws IllegalStateException unless the saga needs attention, and {@link SagaDetails.Call#canSettle}
+     */
+    default boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
+        throw new UnsupportedOperationException("These sagas cannot be settled");
+    }
+
+    /**
+     * Says that the stopped action took effect, with this result. If a step's result is missing or unreadable, the saga
+     * needs attention again at that step.
+     *
+     * @param result as the step's codec writes it; at most 1 MiB
+     * @throws IllegalArgumentException if the result is too large, or the call is a compensation
+     * @throws IllegalStateException unless the saga needs attention, and {@link SagaDetails.Call#canSettle}
+     */
+    default boolean settle(String id, String revision, byte[] result, String who, String why) {
+        throw new UnsupportedOperationException("These sagas cannot be settled");
+    }
 
     /**
      * Aborts the saga, so that its steps are compensated.

@@ -30,7 +30,8 @@ public interface SagaContext {
 
         /**
          * The idempotency key of this call: a UUID of 36 characters in lower case. It differs by saga and step, and
-         * between action and compensation. A later saga with the same id has other keys.
+         * between action and compensation. A later saga with the same id has other keys. So has the repeat of a call
+         * that an operator has settled as having no effect.
          */
         String key();
 

@@ -33,8 +33,13 @@ public interface SagaDetails extends SagaStatus {
     /** Whether the saga goes forward, and has not reached a step that cannot be undone. */
     boolean isCancellable();
 
-    /** False if a retry could repeat an effect, so that an operator must check the current call first. */
+    /** False if a retry could repeat an effect or cannot help, so that an operator must check and settle the call. */
     boolean isRetrySafe();
+
+    /** The call that an operator can settle; empty unless the saga needs attention. */
+    default Optional<Call> stoppedCall() {
+        return Optional.empty();
+    }
 
     /** All steps, in order. */
     List<Step> steps();
@@ -56,6 +61,21 @@ public interface SagaDetails extends SagaStatus {
 
     /** The last 20 changes by operators, oldest first. */
     List<Change> changes();
+
+    /** A call of the current step. Or a call that has succeeded after its settling, which {@link #lastError} names. */
+    interface Call {
+        /** True for the current step's compensation. An aborted saga may still need the outcome of the action. */
+        boolean isCompensation();
+
+        /** The idempotency key, if the call belongs to the current step and goes to an outside service; or empty. */
+        String key();
+
+        /**
+         * Whether this outcome is accepted. A late call can only be settled as having no effect. For a remote call,
+         * that outcome is left to the participant's guard, unless the guard is in doubt about an action.
+         */
+        boolean canSettle(boolean tookEffect);
+    }
 
     /** One step of a saga. */
     interface Step {
@@ -84,7 +104,10 @@ public interface SagaDetails extends SagaStatus {
         /** When the change was made. */
         Instant time();
 
-        /** {@code retry}, {@code cancel} or {@code abandon}. */
+        /**
+         * {@code retry}, {@code stop}, {@code took-effect}, {@code no-effect}, {@code cancel} or {@code abandon}.
+         * Coordkit adds {@code late-success} if a settled call succeeds.
+         */
         String action();
 
         /** The operator. */

@@ -44,9 +44,9 @@ public final class SagaQuery {
         return all().inStates(SagaState.RUNNING, SagaState.COMPENSATING);
     }
 
-    /** Selects the sagas that wait for an operator. */
+    /** Selects the sagas that wait for an operator. A finished one does so if a settled call has succeeded late. */
     public static SagaQuery needingAttention() {
-        return new SagaQuery(open().states, true, null, Duration.ZERO, "", DEFAULT_LIMIT);
+        return new SagaQuery(all().states, true, null, Duration.ZERO, "", DEFAULT_LIMIT);
     }
 
     /** Returns this query for sagas in one of these states. Give at least one. */

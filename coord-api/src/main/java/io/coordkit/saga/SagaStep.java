@@ -54,7 +54,7 @@ public final class SagaStep<I, R> {
         /**
          * Undoes the action.
          *
-         * @param result what the action returned. It is null only with {@link KeyGuarantee#remembersCancels}, if the
+         * @param result what the action returned. With {@link KeyGuarantee#remembersCancels}, it is null if the
          *     action has refused or its outcome is unknown
          */
         void run(C step, I input, R result) throws Exception;

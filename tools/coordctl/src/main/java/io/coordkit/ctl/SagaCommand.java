@@ -2,11 +2,14 @@ package io.coordkit.ctl;
 
 import io.coordkit.console.internal.Order;
 import io.coordkit.console.internal.SagaSection;
+import io.coordkit.console.internal.Settling;
+import io.coordkit.txn.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,12 +18,14 @@ import picocli.CommandLine.Parameters;
 /** Groups the commands for sagas. */
 @Command(
         name = "saga",
-        description = "Show, retry, cancel and abandon sagas.",
+        description = "Show, retry, cancel and abandon sagas, and settle their calls.",
         subcommands = {
             SagaCommand.Ls.class,
             SagaCommand.Show.class,
             SagaCommand.Versions.class,
             SagaCommand.Retry.class,
+            SagaCommand.Stop.class,
+            SagaCommand.Settle.class,
             SagaCommand.Cancel.class,
             SagaCommand.Abandon.class
         })
@@ -110,7 +115,7 @@ final class SagaCommand {
         @Option(
                 names = "--checked",
                 description =
-                        "Repeat a call that may already have taken effect. You have checked its effects. Needs one id and --reason.")
+                        "Repeat a call that you have checked and undone. Needs one id and --reason. Prefer saga settle.")
         private boolean checked;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why. The saga keeps it with your name.")
@@ -149,8 +154,53 @@ final class SagaCommand {
         private String revision = "";
 
         int run(Invocation call, String action) throws InterruptedException {
+            return run(call, action, Optional.empty());
+        }
+
+        int run(Invocation call, String action, Optional<Payload> result) throws InterruptedException {
             return call.printer()
-                    .act(AdminDatabase.sagas(call), new Order(action, id, revision, call.operator(), reason));
+                    .act(AdminDatabase.sagas(call), new Order(action, id, revision, call.operator(), reason, result));
+        }
+    }
+
+    @Command(
+            name = "stop",
+            description = {
+                "End the repeats of a saga's current call, so that you can check and settle it.",
+                "A call to another service that has begun may still take effect. saga retry lets the saga continue."
+            })
+    static final class Stop implements Subcommand {
+        @Mixin
+        private final Change change = new Change();
+
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            return change.run(call, Settling.STOP);
+        }
+    }
+
+    @Command(
+            name = "settle",
+            description = {
+                "Say what has happened to the call of a saga that needs attention.",
+                "First run saga show, which names the call and prints this command. Then check the call."
+            })
+    static final class Settle implements Subcommand {
+        @Mixin
+        private final Change change = new Change();
+
+        @Mixin
+        private final Settlement settlement = new Settlement();
+
+        @Override
+        public int run(Invocation call) throws InterruptedException {
+            String action = settlement.action();
+            Optional<Payload> result = settlement.result();
+            if (change.revision.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "Give --if-revision, with the revision that saga show printed before you checked the call");
+            }
+            return change.run(call, action, result);
         }
     }
 

@@ -44,6 +44,7 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                 .setSentAtMillis(call.sentAt().toEpochMilli())
                 .setRequest(ByteString.copyFrom(call.request().toByteArray()))
                 .setForwardOnly(call.isForwardOnly())
+                .setRepeat(call.isRepeat())
                 .build();
         return link.call(
                 method,

@@ -66,6 +66,7 @@ final class ReceivedRequest {
                         participant(),
                         read(Wire.SENT_AT, millis -> Instant.ofEpochMilli(Long.parseLong(millis))))
                 .withRequest(Payload.of(body))
+                .withRepeat(optional(Wire.REPEAT).equals("1"))
                 .withForwardOnly(optional(Wire.FORWARD_ONLY).equals("1"));
     }
 

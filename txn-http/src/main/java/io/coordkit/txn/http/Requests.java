@@ -46,6 +46,9 @@ final class Requests {
         headers.put(Wire.SAGA_NAME, call.sagaName());
         headers.put(Wire.PARTICIPANT, call.participant());
         headers.put(Wire.SENT_AT, Long.toString(call.sentAt().toEpochMilli()));
+        if (call.isRepeat()) {
+            headers.put(Wire.REPEAT, "1");
+        }
         if (call.isForwardOnly()) {
             headers.put(Wire.FORWARD_ONLY, "1");
         }

@@ -37,6 +37,7 @@ final class Wire {
     static final String SAGA_NAME = "coordkit-saga-name";
     static final String SENT_AT = "coordkit-sent-at";
     static final String FORWARD_ONLY = "coordkit-forward-only";
+    static final String REPEAT = "coordkit-repeat";
     static final String DESTINATION = "coordkit-destination";
     static final String MESSAGE_ID = "coordkit-message-id";
     static final String KEY = "coordkit-key";

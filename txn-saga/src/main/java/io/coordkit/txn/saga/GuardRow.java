@@ -60,8 +60,8 @@ record GuardRow(
         if (state > DOUBT) {
             return Optional.of(refuse(
                     BranchReply.Code.HEURISTIC,
-                    call + " found its step in doubt: a stored procedure committed in the"
-                            + " middle of an earlier call. Check the data, see docs/saga-participants.md"));
+                    "A stored procedure has committed in the middle of an earlier call, so the step is in doubt. Remove"
+                            + " that commit, repair the data, and settle the call. " + call));
         }
         return Optional.empty();
     }

@@ -95,17 +95,33 @@ final class GuardTable {
         return sql.update("UPDATE " + table + " SET state = state + ?" + ONE + before, change, key(call)) == 1;
     }
 
+    /** Reads a count of {@link CountedRepeats}. It has a row of its own, whose step is the name of the counter. */
+    int repeats(Statements sql, SagaCall call, String counter) throws SQLException {
+        return sql.first(row -> row.getInt(1), "SELECT seen FROM " + table + ONE, call.run(), counter).orElse(0);
+    }
+
+    /** Inserts or counts a row that belongs to no real step. Returns whether it is new. */
+    boolean count(Statements sql, String run, String name) throws SQLException {
+        List<@Nullable Object> row = Arrays.asList(run, name, participant, "-", "-", GuardRow.COMPENSATED, null);
+        return sql.dialect().insertOrCount(sql, rows, List.of(run, name), row);
+    }
+
+    int forgetRepeats(Statements sql, SagaCall call, String counter) throws SQLException {
+        return sql.update("DELETE FROM " + table + ONE, call.run(), counter);
+    }
+
     /**
      * Records the end of these runs, and returns the number of rows that it has written. A run without a row gets one,
      * because a call of an abandoned saga can still arrive.
      */
     int end(Statements sql, List<String> runs) throws SQLException {
         Set<String> unknown = new TreeSet<>(runs);
-        sql.list(row -> row.getString(1), "SELECT run_id FROM " + table + ofRuns(runs), runs, participant)
+        // The count of a running repeat is no such row, because it will be deleted.
+        String lasting = " AND (step = ? OR step NOT LIKE '% %')";
+        sql.list(row -> row.getString(1), "SELECT run_id FROM " + table + ofRuns(runs) + lasting, runs, participant, endStep)
                 .forEach(unknown::remove);
         for (String run : unknown) {
-            List<@Nullable Object> row = Arrays.asList(run, endStep, participant, "-", "-", GuardRow.COMPENSATED, null);
-            sql.dialect().insertOrCount(sql, rows, List.of(run, endStep), row);
+            count(sql, run, endStep);
         }
         return endRows(sql, runs);
     }

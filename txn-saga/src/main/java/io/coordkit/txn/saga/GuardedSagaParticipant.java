@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +48,17 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     private final String name;
     private final Guard guard;
     private final GuardedCalls calls;
+    private final CountedRepeats repeats;
     private final GuardPurge purge;
     private final ParticipantWorkers workers;
     private final Lane database;
 
     GuardedSagaParticipant(
-            String name, Guard guard, GuardedCalls calls, GuardPurge purge, ParticipantWorkers workers, Lane database) {
+            String name, Guard guard, GuardedCalls calls, CountedRepeats repeats, GuardPurge purge, ParticipantWorkers workers, Lane database) {
         this.name = name;
         this.guard = guard;
         this.calls = calls;
+        this.repeats = repeats;
         this.purge = purge;
         this.workers = workers;
         this.database = database;
@@ -113,17 +116,18 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
 
     @Override
     public CompletionStage<TryReply> act(SagaCall call) {
-        return answer(call, QueuedCall.action(call), () -> guard.act(call));
+        return answer(call, "act", QueuedCall.action(call), () -> guard.act(call));
     }
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
-        return Stages.map(answer(call, QueuedCall.compensation(call), () -> guard.compensate(call)), TryReply::reply);
+        return Stages.map(answer(call, "compensate", QueuedCall.compensation(call), () -> guard.compensate(call)), TryReply::reply);
     }
 
-    private CompletionStage<TryReply> answer(SagaCall call, QueuedCall queued, Statements.Call<TryReply> work) {
+    private CompletionStage<TryReply> answer(SagaCall call, String operation, QueuedCall queued, Statements.Call<TryReply> work) {
         LogContext context = LogContext.here(call.sagaId());
-        return workers.submit(gate(), queued, () -> context.call(() -> calls.run(call, call.run(), call.step(), work)));
+        Supplier<TryReply> guarded = () -> calls.run(call, call.run(), call.step(), work);
+        return workers.submit(gate(), queued, () -> context.call(() -> repeats.run(call, operation, guarded)));
     }
 
     @Override

@@ -16,6 +16,11 @@ import java.util.Set;
 final class ProcessTable {
     static final String NAME = "coordkit_saga_process";
 
+    /** The beginning of the owner in a row that records a planned close. */
+    private static final String CLOSED = "closed:";
+
+    private static final Duration CLOSE_MEMORY = Duration.ofDays(7);
+
     private final Table table;
     private final String now;
 
@@ -40,7 +45,16 @@ final class ProcessTable {
         }
     }
 
-    int leave(Statements sql, String owner) throws SQLException {
+    /** Whether the process has ended without a close, by the result of {@link #livingOwners}. */
+    static boolean hasDied(String owner, Set<String> living) {
+        return !living.contains(owner) && !living.contains(CLOSED + owner);
+    }
+
+    /** @param ownsSagas true if steps still hang. Their rows may be locked, so the close is recorded here */
+    int leave(Statements sql, String owner, boolean ownsSagas) throws SQLException {
+        if (ownsSagas) {
+            renew(sql, CLOSED + owner, Set.of("-"), CLOSE_MEMORY);
+        }
         return sql.update("DELETE FROM " + table + " WHERE owner = ?", owner);
     }
 

@@ -110,7 +110,12 @@ record RowDetails(SagaRow row) implements SagaDetails {
 
     @Override
     public boolean isRetrySafe() {
-        return row.attention != SagaRow.Attention.KEY_FORGOTTEN && row.attention != SagaRow.Attention.IN_DOUBT;
+        return row.attention.isRetrySafe();
+    }
+
+    @Override
+    public Optional<SagaDetails.Call> stoppedCall() {
+        return row.needsAttention() ? Optional.of(new StuckCall(row)) : Optional.empty();
     }
 
     @Override

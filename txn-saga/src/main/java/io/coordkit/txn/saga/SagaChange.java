@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.saga.SagaState;
+import io.coordkit.txn.saga.StepNotes.Note;
 import io.coordkit.txn.spi.BranchReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,15 +42,29 @@ final class SagaChange {
         Map<String, Object> old = SagaTable.progress(before);
         Map<String, Object> columns = SagaTable.progress(after);
         columns.entrySet().removeIf(column -> Objects.deepEquals(column.getValue(), old.get(column.getKey())));
+        if (!after.notes.equals(before.notes)) {
+            columns.put("steps", after.start.steps().text(after.notes));
+            columns.put("plan", after.storedPlan());
+        }
         columns.putAll(computed);
         return columns;
     }
 
     SagaChange claim(String owner) {
         after.owner = owner;
-        after.isTakenOver = before.isOwned() && !before.owner.equals(owner);
+        after.isTakenOver = (before.isOwned() && !before.owner.equals(owner)) || before.note(Note.DEATHS) > 0;
         computed.put("queue", SagaQueues.RUNNING);
         return this;
+    }
+
+    /** Sets a number of the current step. */
+    SagaChange note(Note note, int number) {
+        after.notes = after.notes.with(after.stepNo, note, number);
+        return this;
+    }
+
+    SagaChange count(Note note) {
+        return note(note, after.note(note) + 1);
     }
 
     /** Records that the current call may be made from now on. At the pivot, this switches off deadline and cancellation. */
@@ -98,10 +113,18 @@ final class SagaChange {
         after.state = SagaState.COMPENSATING;
         after.cause = cause;
         after.reason = reason.substring(0, Math.min(reason.length(), MAX_REASON));
-        if (after.isInDoubt) {
-            return this; // Only an operator can undo a part of a step, so the saga still needs attention.
+        if (after.isInDoubt || (mayTakeEffect && isHeld())) {
+            return this; // An operator may be working on this step by hand, so the saga still needs attention.
+        }
+        if (after.attention == SagaRow.Attention.LATE_SUCCESS) {
+            return undone().stop(before.attention, before.lastError);
         }
         return mayTakeEffect ? forgetFailures() : undone();
+    }
+
+    /** Whether neither the deadline nor a cancellation may let a call begin. */
+    private boolean isHeld() {
+        return after.attention == SagaRow.Attention.STOPPED || after.attention == SagaRow.Attention.LATE_SUCCESS;
     }
 
     SagaChange failed(String error) {
@@ -121,13 +144,14 @@ final class SagaChange {
     /** Gives up the ownership. Any process may continue after the wait. */
     SagaChange release(Duration wait) {
         if (after.state.isFinished()) {
+            computed.put("queue", after.needsAttention() ? SagaQueues.KEPT : SagaQueues.finished(after.start));
             return this;
         }
         after.owner = "";
 
-        computed.put("queue", SagaQueues.waiting(after.start.plan(), after.stepNo));
+        computed.put("queue", SagaQueues.waiting(after.storedPlan(), after.stepNo));
         long waitMs = after.needsAttention() ? SagaRow.NEVER : wait.toMillis();
-        boolean hasDeadline = after.isCancellable() && !after.isInDoubt;
+        boolean hasDeadline = after.isCancellable() && !after.isInDoubt && !isHeld();
         dueInMs = hasDeadline ? Math.min(waitMs, Math.max(0, after.start.deadlineMs() - after.now())) : waitMs;
         String latest = hasDeadline ? "deadline_ms" : Long.toString(SagaRow.NEVER);
         computed.put(
@@ -138,14 +162,11 @@ final class SagaChange {
         return this;
     }
 
-    /** An operator has removed or checked the cause for which the saga has stopped. */
-    SagaChange retry() {
-        if (after.attention == SagaRow.Attention.KEY_FORGOTTEN) {
-            after.calledMs = SagaRow.NEVER;
-            begin();
-        }
-        after.isInDoubt &= after.attention != SagaRow.Attention.IN_DOUBT;
-        return forgetFailures().release(Duration.ZERO);
+    /** An operator lets the saga continue. A step that still kills its process stops again after one more death. */
+    SagaChange resume() {
+        return note(Note.DEATHS, Math.min(after.note(Note.DEATHS), Suspects.MAX_DEATHS - 1))
+                .forgetFailures()
+                .release(Duration.ZERO);
     }
 
     SagaChange finish(SagaState end) {
@@ -165,18 +186,24 @@ final class SagaChange {
     }
 
     private SagaChange moveTo(int step) {
+        note(Note.DEATHS, 0).note(Note.TIMEOUTS, 0).forgetCall().forgetFailures();
         after.stepNo = step;
+        return this;
+    }
+
+    /** Records that no call of the current key has been made. */
+    SagaChange forgetCall() {
         if (after.isCalled()) {
             after.calledMs = SagaRow.NEVER;
             computed.put("called_ms", SagaRow.NEVER);
         }
-        return forgetFailures();
+        return this;
     }
 
     private SagaChange forgetFailures() {
         after.attempts = 0;
         after.lastError = "";
-        return clearAttention();
+        return note(Note.BUSY, 0).clearAttention();
     }
 
     private SagaChange clearAttention() {

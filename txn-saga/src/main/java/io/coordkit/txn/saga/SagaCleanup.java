@@ -127,12 +127,14 @@ final class SagaCleanup {
     }
 
     private void forget(List<SagaQueues.Finished> sagas, List<String> participants) {
-        List<String> runs = sagas.stream().map(SagaQueues.Finished::run).toList();
+        List<String> all = sagas.stream().flatMap(saga -> CallKeys.runs(saga.run(), saga.notes())).toList();
         for (String name : participants) {
             SagaEndpoint endpoint =
                     Objects.requireNonNull(options.participants().get(name));
-            StepAttempt.requireDone(
-                    name, StepAttempt.answer(name, () -> endpoint.forget(name, runs), options.callTimeout()));
+            for (int from = 0; from < all.size(); from += SagaCall.MAX_FORGOTTEN) {
+                List<String> runs = all.subList(from, Math.min(all.size(), from + SagaCall.MAX_FORGOTTEN));
+                RemoteCall.requireDone(name, RemoteCall.answer(name, endpoint.forget(name, runs), options.callTimeout()));
+            }
         }
         store.call(sql -> {
             store.queues().forgotten(sql, sagas);

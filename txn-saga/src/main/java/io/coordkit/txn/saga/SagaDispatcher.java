@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.BackgroundLoop;
+import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +25,9 @@ final class SagaDispatcher {
 
     /** Sagas whose waits end within this time share one scan. */
     private static final long SHARED_MS = 25;
+
+    /** Few sagas are stored under the {@link SagaPlan#twin}, so all its steps share one page. */
+    private static final int SETTLED_PAGE = 100;
 
     private final SagaEngine engine;
     private final SagaStore store;
@@ -88,7 +92,7 @@ final class SagaDispatcher {
         long now = System.nanoTime();
         if (now - lastOrphanScan >= interval.toNanos() / 2) {
             lastOrphanScan = now;
-            orphans().forEach(this::handOver);
+            handOverOrphans();
         }
         List<SagaQueues.Candidate> found = new ArrayList<>();
         engine.plans.values().forEach(plan -> found.addAll(due(plan)));
@@ -98,7 +102,7 @@ final class SagaDispatcher {
                 wakeIn(Math.max(saga.dueInMs(), SHARED_MS));
                 break;
             }
-            handOver(saga);
+            handOver(saga, false);
         }
         loop.pause(SHORTEST_PAUSE);
         long sinceHint = now - lastHint;
@@ -108,23 +112,26 @@ final class SagaDispatcher {
     }
 
     /** Reads the leases last, because a process has its lease before its first saga. */
-    private List<SagaQueues.Candidate> orphans() {
+    private void handOverOrphans() {
         List<SagaQueues.Candidate> owned = store.call(store.queues()::running);
         Set<String> living = owned.isEmpty() ? Set.of() : store.call(store.processes()::livingOwners);
-        return owned.stream()
+        owned.stream()
                 .filter(saga -> saga.owner().equals(engine.owner)
                         ? !engine.running.containsKey(saga.run())
                         : !living.contains(saga.owner()))
-                .toList();
+                .forEach(saga -> handOver(
+                        saga, !saga.owner().equals(engine.owner) && ProcessTable.hasDied(saga.owner(), living)));
     }
 
     /** A page is one longer than its pool has places, so that a backlog shows and brings another scan. */
     private List<SagaQueues.Candidate> due(SagaPlan<?> plan) {
-        Map<String, Integer> limits = new LinkedHashMap<>();
+        Map<List<String>, Integer> limits = new LinkedHashMap<>();
+        List<String> settled = new ArrayList<>();
         for (int step = 0; step < plan.pools().size(); step++) {
             StepPool pool = plan.pools().get(step);
             if (pool.hasRoom()) {
-                limits.put(SagaQueues.waiting(plan.key(), step), pool.places() + 1);
+                limits.put(List.of(SagaQueues.waiting(plan.key(), step)), pool.places() + 1);
+                settled.add(SagaQueues.waiting(SagaPlan.twin(plan.key()), step));
             } else {
                 pool.callWhenFree();
             }
@@ -132,6 +139,7 @@ final class SagaDispatcher {
         if (limits.isEmpty()) {
             return List.of();
         }
+        limits.put(settled, SETTLED_PAGE);
         List<SagaQueues.Candidate> found = store.call(sql -> store.queues().due(sql, limits, interval));
         found.stream()
                 .filter(saga -> saga.dueInMs() <= 0)
@@ -144,8 +152,8 @@ final class SagaDispatcher {
         return found;
     }
 
-    private void handOver(SagaQueues.Candidate saga) {
-        SagaPlan<?> plan = engine.plans.get(saga.plan());
+    private void handOver(SagaQueues.Candidate saga, boolean hasOwnerDied) {
+        SagaPlan<?> plan = engine.plans.get(engine.plans.containsKey(saga.plan()) ? saga.plan() : SagaPlan.twin(saga.plan()));
         if (plan == null || handedOver.contains(saga.run())) {
             return;
         }
@@ -155,28 +163,36 @@ final class SagaDispatcher {
             return;
         }
         handedOver.add(saga.run());
-        new SagaTask(engine, plan, saga.run(), pool).start(() -> {
+        SagaTask task = new SagaTask(engine, plan, saga.run(), pool);
+        task.start(() -> {
             try {
-                return engine.isRunning() ? claim(saga) : Optional.empty();
+                return engine.isRunning() ? claim(saga, task, hasOwnerDied) : Optional.empty();
             } finally {
                 handedOver.remove(saga.run());
             }
         });
     }
 
-    private Optional<SagaRow> claim(SagaQueues.Candidate saga) {
+    private Optional<SagaRow> claim(SagaQueues.Candidate saga, SagaTask task, boolean hasOwnerDied) {
         boolean isOrphan = !saga.owner().isEmpty();
         Optional<SagaChange> claimed = store.call(sql -> {
             Optional<SagaChange> change = store.sagas()
                     .find(sql, saga.id())
                     .filter(row -> row.start.run().equals(saga.run()) && row.epoch == saga.epoch())
-                    .map(row -> new SagaChange(row).claim(engine.owner));
+                    .map(row -> claimOrPostpone(row, task, hasOwnerDied));
             boolean isClaimed = change.isPresent()
                     && (!isOrphan || store.sagas().isFree(sql, saga.id()))
                     && store.sagas().write(sql, change.get());
             return isClaimed ? change : Optional.empty();
         });
         claimed.filter(change -> isOrphan).ifPresent(change -> engine.reports.takenOver(change.before));
+        claimed.filter(change -> !change.after.isOwned()).ifPresent(engine::changed);
         return claimed.map(change -> change.after);
+    }
+
+    /** A suspect that waits for its turn never has an owner, so that it is not counted if this process dies. */
+    private SagaChange claimOrPostpone(SagaRow row, SagaTask task, boolean hasOwnerDied) {
+        SagaChange change = hasOwnerDied ? new SagaChange(row).count(Note.DEATHS) : new SagaChange(row);
+        return task.mustWaitForTurn(change.after) ? change.release(Suspects.pause()) : change.claim(engine.owner);
     }
 }

@@ -47,6 +47,7 @@ final class SagaEngine {
     final WorkGate gate = WorkGate.forStartedWork("The engine of the sagas");
     final SagaDispatcher dispatcher;
     final SagaAdmin admin;
+    final Suspects suspects = new Suspects();
 
     /** The registered definitions, by their key. */
     final Map<String, SagaPlan<?>> plans = new ConcurrentHashMap<>();
@@ -135,6 +136,7 @@ final class SagaEngine {
         try {
             Set<String> keys = new HashSet<>(plans.keySet());
             added.forEach(plan -> keys.add(plan.key()));
+            keys.addAll(keys.stream().map(SagaPlan::twin).toList());
             if (!keys.isEmpty() && !isClosed()) {
                 store.call(sql -> {
                     store.processes().renew(sql, owner, keys, options.lease());
@@ -203,7 +205,7 @@ final class SagaEngine {
     private void leave() {
         leaseLock.lock();
         try {
-            store.call(sql -> store.processes().leave(sql, owner));
+            store.call(sql -> store.processes().leave(sql, owner, !running.isEmpty() || gate.hasExpiredWork()));
         } catch (CoordException e) {
             log.warn(
                     "Other processes continue the sagas of this one only after its lease of {}: {}",

@@ -5,6 +5,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.txn.Payload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 
@@ -18,7 +19,15 @@ import java.util.UUID;
 record SagaPlan<I>(Saga<I> saga, String key, StepList steps, List<StepPool> pools) {
 
     static String keyOf(Saga<?> saga, StepList steps) {
-        return hash(saga.name() + " " + saga.version() + " " + steps.text()).substring(0, 16);
+        return hash(saga.name() + " " + saga.version() + " " + steps.text(StepNotes.NONE)).substring(0, 16);
+    }
+
+    /**
+     * The key under which a saga is stored while its notes change its calls. Processes of the third release do not know
+     * this key, and so leave the saga alone. The twin of a twin is the original key.
+     */
+    static String twin(String key) {
+        return HexFormat.of().toHexDigits(~HexFormat.fromHexDigitsToLong(key));
     }
 
     static String hash(String text) {

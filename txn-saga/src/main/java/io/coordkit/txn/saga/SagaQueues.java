@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 final class SagaQueues {
     static final String RUNNING = "r";
 
+    /** The queue of finished sagas that need attention. They count as open, and are not deleted. */
+    static final String KEPT = "w";
+
     /** The condition for open sagas. Plans are hexadecimal, so their queues sort before the others. */
     static final String OPEN = "queue < 'x'";
 
@@ -47,7 +50,7 @@ final class SagaQueues {
     record Candidate(String id, String run, long epoch, String plan, int stepNo, String owner, long dueInMs) {}
 
     /** A finished saga whose participants still keep their rows. */
-    record Finished(String id, String run) {}
+    record Finished(String id, String run, StepNotes notes) {}
 
     static String waiting(String plan, int step) {
         return plan + ":" + step;
@@ -57,13 +60,14 @@ final class SagaQueues {
         return saga.steps().participants().isEmpty() ? FORGOTTEN : UNFORGOTTEN + saga.plan();
     }
 
-    /** Returns the first sagas of each queue, as far as they are due within the given time. */
-    List<Candidate> due(Statements sql, Map<String, Integer> limits, Duration within) throws SQLException {
-        String pages = limits.values().stream()
-                .map(limit -> "(" + CANDIDATE + "due_ms - " + now + " FROM " + table + " WHERE queue = ? AND due_ms <= "
-                        + now + " + " + within.toMillis() + " ORDER BY queue, due_ms LIMIT " + limit + ")")
+    /** Returns the first sagas of each group of queues, as far as they are due within the given time. */
+    List<Candidate> due(Statements sql, Map<List<String>, Integer> limits, Duration within) throws SQLException {
+        String pages = limits.entrySet().stream()
+                .map(page -> "(" + CANDIDATE + "due_ms - " + now + " FROM " + table + " WHERE queue IN ("
+                        + Statements.marks(page.getKey()) + ") AND due_ms <= " + now + " + " + within.toMillis()
+                        + " ORDER BY queue, due_ms LIMIT " + page.getValue() + ")")
                 .collect(Collectors.joining(" UNION ALL "));
-        return sql.list(SagaQueues::candidate, pages, limits.keySet());
+        return sql.list(SagaQueues::candidate, pages, limits.keySet().stream().flatMap(List::stream).toList());
     }
 
     /** Returns the sagas that have an owner. Each process owns only a limited number. */
@@ -102,8 +106,8 @@ final class SagaQueues {
     /** Returns the first sagas of such a queue. Their ends would survive a failover of the database. */
     List<Finished> firstOf(Statements sql, String queue) throws SQLException {
         List<Finished> page = sql.list(
-                row -> new Finished(row.getString(1), row.getString(2)),
-                "SELECT id, run_id FROM " + table + " WHERE queue = ? ORDER BY queue, due_ms LIMIT "
+                row -> new Finished(row.getString(1), row.getString(2), StepNotes.parse(row.getString(3))),
+                "SELECT id, run_id, steps FROM " + table + " WHERE queue = ? ORDER BY queue, due_ms LIMIT "
                         + SagaCall.MAX_FORGOTTEN,
                 queue);
         String replicated = sql.dialect().onceReplicated();
@@ -123,7 +127,7 @@ final class SagaQueues {
         String byKey = sql.dialect().kind() == DatabaseKind.MYSQL ? " FORCE INDEX (PRIMARY)" : "";
         sql.update(
                 "UPDATE " + table + byKey + " SET queue = '" + FORGOTTEN + "' WHERE id IN (" + Statements.marks(ids)
-                        + ") AND run_id IN (" + Statements.marks(ids) + ")",
+                        + ") AND attention = 0 AND run_id IN (" + Statements.marks(ids) + ")",
                 ids,
                 sagas.stream().map(Finished::run).toList());
     }

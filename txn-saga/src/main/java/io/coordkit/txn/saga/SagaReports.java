@@ -17,12 +17,15 @@ import org.slf4j.LoggerFactory;
 /** Tells the log, the observer and the waiting callers of this process what has been stored. Thread-safe. */
 final class SagaReports {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
+    private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final CoordObserver observer;
     final boolean isObserved;
 
     /** The callers that wait, by the run of their saga. A list is replaced, and never changed. */
     private final Map<String, List<Semaphore>> waiters = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> lastBusyWarning = new ConcurrentHashMap<>();
 
     SagaReports(CoordObserver observer) {
         this.observer = observer.guarded().forBackend("saga");
@@ -53,6 +56,14 @@ final class SagaReports {
         observer.on(new StepCalled(row, row.current().name(), isCompensation, row.attempts + 1, outcome, took));
     }
 
+    /** Warns once a minute for each participant, because a backlog has many sagas. */
+    void busy(String participant) {
+        long now = System.nanoTime();
+        if (lastBusyWarning.merge(participant, now, (last, next) -> next - last < MINUTE_NANOS ? last : next) == now) {
+            log.warn("Participant '{}' is busy. Sagas repeat their calls until it has capacity", participant);
+        }
+    }
+
     void counted(List<SagaAdmin.Version> versions) {
         observer.on(new Counted(versions));
     }
@@ -67,9 +78,9 @@ final class SagaReports {
         if (change.before.cause.isEmpty() && !row.cause.isEmpty()) {
             observer.on(new Aborted(row));
         }
-        if (row.state.isFinished()) {
+        if (row.state.isFinished() && !change.before.state.isFinished()) {
             observer.on(new Finished(row, Duration.ofMillis(row.now() - row.start.startedMs())));
-        } else if (row.needsAttention() && !change.before.needsAttention()) {
+        } else if (row.needsAttention() && row.attention != change.before.attention) {
             log.error(
                     "{} has stopped: {}. To see what to do, run: {}",
                     row,

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStatus;
+import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +26,24 @@ final class SagaRow implements SagaStatus {
         NONE(0),
         FAILED(1),
         KEY_FORGOTTEN(2),
-        IN_DOUBT(3);
+        IN_DOUBT(3),
+        /** By an operator. Processes of the third release read this and all higher codes as {@link #FAILED}. */
+        STOPPED(4),
+        /** The participant's guard cannot tell what remains of the step. */
+        GUARD_IN_DOUBT(5),
+        /** An operator has reported an action as done, but without a usable result. */
+        NO_RESULT(6),
+        /** See {@link LateSuccess}. Only this one can concern an earlier step, or a finished saga. */
+        LATE_SUCCESS(7);
 
         final int code;
 
         Attention(int code) {
             this.code = code;
+        }
+
+        boolean isRetrySafe() {
+            return this == NONE || this == FAILED || this == STOPPED;
         }
 
         static Attention of(int code) {
@@ -41,7 +54,7 @@ final class SagaRow implements SagaStatus {
         }
     }
 
-    /** The columns that never change, except for the input. */
+    /** What never changes, except for the input. */
     record Start(
             String id,
             String run,
@@ -67,6 +80,7 @@ final class SagaRow implements SagaStatus {
     int stepNo;
     int done;
     byte[] results = {};
+    StepNotes notes = StepNotes.NONE;
     /** Empty unless a process runs the saga. */
     String owner = "";
     /** Up to date only in a row that was read, as are the next two fields. */
@@ -102,6 +116,7 @@ final class SagaRow implements SagaStatus {
         next.stepNo = stepNo;
         next.done = done;
         next.results = results;
+        next.notes = notes;
         next.owner = owner;
         next.changes = changes;
         next.calledMs = calledMs;
@@ -122,6 +137,24 @@ final class SagaRow implements SagaStatus {
 
     StepList.Entry current() {
         return start.steps().get(stepNo);
+    }
+
+    /** Returns a number of the current step. */
+    int note(Note note) {
+        return notes.get(stepNo, note);
+    }
+
+    boolean isReported() {
+        return note(Note.REPORTED) > 0;
+    }
+
+    /** Whether a local step may have committed a part of its work, and no operator has settled that. */
+    boolean isPartlyDone() {
+        return isInDoubt && !isReported();
+    }
+
+    String storedPlan() {
+        return notes.changeCalls() ? SagaPlan.twin(start.plan()) : start.plan();
     }
 
     boolean isOwned() {

@@ -142,7 +142,7 @@ final class SagaTable {
                 start.name(),
                 start.version(),
                 start.plan(),
-                start.steps().text(),
+                start.steps().text(row.notes),
                 row.input,
                 start.trace(),
                 row.owner,
@@ -212,14 +212,17 @@ final class SagaTable {
     }
 
     private static SagaRow read(ResultSet from, boolean withData, long nanos) throws SQLException {
+        String steps = from.getString("steps");
+        String plan = from.getString("plan");
+        StepNotes notes = StepNotes.parse(steps);
         SagaRow row = new SagaRow(
                 new SagaRow.Start(
                         from.getString("id"),
                         from.getString("run_id"),
                         from.getString("name"),
                         from.getInt("version"),
-                        from.getString("plan"),
-                        StepList.parse(from.getString("steps")),
+                        notes.changeCalls() ? SagaPlan.twin(plan) : plan,
+                        StepList.parse(steps),
                         from.getString("trace"),
                         from.getLong("started_ms"),
                         from.getLong("deadline_ms")),
@@ -228,6 +231,7 @@ final class SagaTable {
         if (withData) {
             row.results = from.getBytes("results");
         }
+        row.notes = notes;
         row.epoch = from.getLong("epoch");
         row.state = SagaRow.STATES.get(from.getInt("state") - 1);
         row.stepNo = from.getInt("step_no");

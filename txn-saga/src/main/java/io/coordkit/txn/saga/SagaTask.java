@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
+import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -98,6 +99,9 @@ final class SagaTask {
             if (stored.isEmpty()) {
                 return false;
             }
+            if (row.note(Note.DEATHS) > stored.get().after.note(Note.DEATHS)) {
+                engine.suspects.leave(this);
+            }
             row = stored.get().after;
             latest = row;
             engine.changed(stored.get());
@@ -107,20 +111,29 @@ final class SagaTask {
 
     /** Returns a change that must take the place of the next call. */
     private Optional<SagaChange> beforeCall(SagaRow row) {
-        if (row.isInDoubt) {
-            return Optional.of(
-                    new SagaChange(row)
-                            .stop(
-                                    SagaRow.Attention.IN_DOUBT,
-                                    "A procedure or another statement has committed in the middle of this step. Remove that"
-                                            + " commit, and undo the writes of this attempt yourself. No compensation runs for them"));
+        if (row.isPartlyDone()) {
+            return Optional.of(new StuckCall(row).partlyDone());
         }
         if (row.isOverdue()) {
             return Optional.of(new SagaChange(row).abort("deadline", "The saga has passed its deadline"));
         }
-        return !engine.isRunning() || row.needsAttention()
-                ? Optional.of(new SagaChange(row).release(Duration.ZERO))
-                : Optional.empty();
+        if (!engine.isRunning() || row.needsAttention()) {
+            return Optional.of(new SagaChange(row).release(Duration.ZERO));
+        }
+        if (row.note(Note.DEATHS) >= Suspects.MAX_DEATHS) {
+            return Optional.of(new SagaChange(row)
+                    .stop(
+                            SagaRow.Attention.FAILED,
+                            Suspects.MAX_DEATHS + " processes have died or lost their lease during this call. It"
+                                    + " probably kills its process, for example by using up the memory"));
+        }
+        return mustWaitForTurn(row) ? Optional.of(new SagaChange(row).release(Suspects.pause())) : Optional.empty();
+    }
+
+    /** Takes the turn among the {@link Suspects}, if the next call needs it and it is free. */
+    boolean mustWaitForTurn(SagaRow row) {
+        int deaths = row.note(Note.DEATHS);
+        return deaths < Suspects.MAX_DEATHS && !row.isOverdue() && !engine.suspects.admit(this, deaths);
     }
 
     private Optional<SagaChange> proceed(SagaRow row, StepPool needed) {
@@ -140,6 +153,7 @@ final class SagaTask {
     /** Gives up the task's place. Call this only for a task that was not started. */
     void end() {
         hasEnded = true;
+        engine.suspects.leave(this);
         engine.running.computeIfPresent(run, (same, count) -> count == 1 ? null : count - 1);
         pool.leave();
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
 final class SqlSagaAdmin implements SagaAdmin {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
     private static final Pattern NEXT = Pattern.compile("([0-9]{1,18})-([!-~]{1,64})");
+    private static final String TOOK_EFFECT = "took-effect";
+    private static final String NO_EFFECT = "no-effect";
 
     private final SagaStore store;
     private final Consumer<SagaChange> afterChange;
@@ -120,39 +123,56 @@ final class SqlSagaAdmin implements SagaAdmin {
 
     @Override
     public boolean retry(String id, String revision, String who, String why) {
-        return change("retry", id, revision, who, why, SagaChange::retry);
+        return change("retry", id, revision, who, why, row -> new StuckCall(row).retry());
+    }
+
+    @Override
+    public boolean stop(String id, String revision, String who, String why) {
+        return change("stop", id, revision, who, why, row -> new StuckCall(row).stop());
+    }
+
+    @Override
+    public boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
+        String action = tookEffect ? TOOK_EFFECT : NO_EFFECT;
+        return change(action, id, revision, who, why, row -> new StuckCall(row).settle(tookEffect, null));
+    }
+
+    @Override
+    public boolean settle(String id, String revision, byte[] result, String who, String why) {
+        Objects.requireNonNull(result, "result");
+        return change(TOOK_EFFECT, id, revision, who, why, row -> new StuckCall(row).settle(true, result));
     }
 
     @Override
     public boolean cancel(String id, String revision, String who, String why) {
-        return change("cancel", id, revision, who, why, change -> {
-            if (!change.before.isCancellable()) {
-                throw new IllegalStateException(change.before + " cannot be cancelled, because "
-                        + (change.before.isCompensating()
+        return change("cancel", id, revision, who, why, row -> {
+            if (!row.isCancellable()) {
+                throw new IllegalStateException(row + " cannot be cancelled, because "
+                        + (row.isCompensating()
                                 ? "it has already aborted"
                                 : "a step that cannot be undone has begun"));
             }
-            return change.abort("cancelled", why).release(Duration.ZERO);
+            return new SagaChange(row).abort("cancelled", why).release(Duration.ZERO);
         });
     }
 
     @Override
     public boolean abandon(String id, String revision, String who, String why) {
-        return change("abandon", id, revision, who, why, change -> change.finish(SagaState.ABANDONED));
+        return change("abandon", id, revision, who, why, row -> new SagaChange(row).finish(SagaState.ABANDONED));
     }
 
     private boolean change(
-            String action, String id, String revision, String who, String why, Function<SagaChange, SagaChange> how) {
+            String action, String id, String revision, String who, String why, Function<SagaRow, SagaChange> how) {
         SagaNames.text("who", who);
         SagaNames.text("why", why);
         Optional<SagaChange> stored = store.change(SagaNames.id(id), row -> {
             if (!new RowDetails(row).revision().equals(revision)) {
                 return Optional.empty();
             }
-            if (row.state.isFinished()) {
+            if (row.state.isFinished() && !(row.needsAttention() && action.equals(NO_EFFECT))) {
                 throw new IllegalStateException(row + " has finished, and cannot be changed");
             }
-            return Optional.of(how.apply(new SagaChange(row)).by(action, who, why));
+            return Optional.of(how.apply(row).by(action, who, why));
         });
         stored.ifPresent(change -> {
             log.info("{}: {} by {}, because: {}", change.before, action, LogText.escape(who), LogText.escape(why));

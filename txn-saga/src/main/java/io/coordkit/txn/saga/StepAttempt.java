@@ -1,6 +1,5 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
 import io.coordkit.internal.WorkGate;
@@ -10,9 +9,6 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaContext;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
-import io.coordkit.saga.spi.SagaCall;
-import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
@@ -20,14 +16,11 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.Values;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +40,10 @@ final class StepAttempt<I> {
     private final StoredVersion stored;
     private boolean isCompensation;
     private String outcome = "done";
+    private @Nullable RemoteCall remoteCall;
+
+    /** Set once another service has done the work. It matters if this process has lost the saga by then. */
+    private @Nullable LateSuccess success;
 
     StepAttempt(SagaEngine engine, Saga<I> saga, SagaRow row) {
         this.engine = engine;
@@ -61,18 +58,29 @@ final class StepAttempt<I> {
         Optional<WorkGate.Pass> pass = engine.gate.tryEnter();
         return pass.isEmpty()
                 ? engine.store(new SagaChange(row).release(Duration.ZERO))
-                : pass.get().run(this::attempt);
+                : pass.get().run(this::attemptAndReport);
+    }
+
+    private Optional<SagaChange> attemptAndReport() {
+        Optional<SagaChange> change = attempt();
+        if (change.isEmpty() && success != null) {
+            success.report(engine);
+        }
+        return change;
     }
 
     private Optional<SagaChange> attempt() {
         SagaStep<? super I, ?> step = saga.steps().get(row.stepNo);
+        if (row.isReported()) {
+            return engine.store(checkReported(step));
+        }
         if (step.code() instanceof StepCode.Outside<?, ?> outside && isForgotten(outside.guarantee())) {
             return engine.store(new SagaChange(row)
                     .stop(
                             SagaRow.Attention.KEY_FORGOTTEN,
                             "The outcome of a call is unknown, and the service may have forgotten its key. A repeat"
                                     + " could take effect twice. Check the service first, for key "
-                                    + new StepScope.WithKey(stored, row.done > row.stepNo).key()));
+                                    + new StuckCall(row).key()));
         }
         long began = System.nanoTime();
         try {
@@ -85,6 +93,24 @@ final class StepAttempt<I> {
             return engine.store(afterThrow(step, e));
         } finally {
             engine.reports.called(row, isCompensation, outcome, Duration.ofNanos(System.nanoTime() - began));
+        }
+    }
+
+    /** Later steps and the compensation rely on the result that an operator has given. */
+    private SagaChange checkReported(SagaStep<?, ?> step) {
+        try {
+            if (step.result().isPresent()) {
+                byte[] result = StepResults.bytes(row, step).orElseThrow(() -> new IOException("none was given"));
+                Values.readNew(step.result().get(), result);
+            }
+            return new StuckCall(row).accepted();
+        } catch (IOException | RuntimeException e) {
+            return new SagaChange(row)
+                    .stop(
+                            SagaRow.Attention.NO_RESULT,
+                            "The action took effect, but the step needs a result that its codec can read. Settle it"
+                                    + " again, with the result. Cause: "
+                                    + LogText.brief(Secrets.hide(LogText.printable(e))));
         }
     }
 
@@ -122,20 +148,27 @@ final class StepAttempt<I> {
             return actedOutside(step, code, code.action().run(scope, input()));
         }
         compensate(step, code.undo(), scope);
+        success = new LateSuccess(row, true);
         return new SagaChange(row).undone();
     }
 
     /** The call has taken effect even if its result cannot be stored. An aborted saga then undoes it at once. */
+    @SuppressWarnings("NullAway") // The compensation gets whatever the action has returned.
     private <J, R> SagaChange actedOutside(SagaStep<J, R> step, StepCode.Outside<J, R> code, @Nullable R result)
             throws Exception {
+        success = new LateSuccess(row, false);
         try {
             return acted(StepResults.encode(step, result));
         } catch (RuntimeException e) {
-            if (!row.isCompensating() || result == null) {
+            if (!row.isCompensating()) {
                 throw new TxnException("The call has taken effect, but its result is refused: " + LogText.brief(e), e);
+            }
+            if (engine.store.find(row.id()).filter(now -> now.epoch == row.epoch).isEmpty()) {
+                throw new LocalSteps.Overtaken(row); // an operator may have stopped the saga, to undo the call by hand
             }
             isCompensation = true;
             Objects.requireNonNull(code.undo()).run(new StepScope.WithKey(stored, true), input(), result);
+            success = new LateSuccess(row, true);
             return new SagaChange(row).undone();
         }
     }
@@ -149,22 +182,19 @@ final class StepAttempt<I> {
 
     private <J, Q> SagaChange remote(StepCode.Remote<J, Q, ?> code) throws Exception {
         ParticipantType<Q, ?> type = code.participant();
-        SagaEndpoint endpoint =
-                Objects.requireNonNull(engine.options.participants().get(type.name()));
-        SagaCall call =
-                SagaCall.of(row.start.run(), row.current().name(), row.id(), row.name(), type.name(), row.writtenAfter);
+        RemoteCall call = new RemoteCall(engine, row);
+        remoteCall = call;
         if (isCompensation) {
-            requireDone(
-                    type.name(), answer(type.name(), () -> endpoint.compensate(call), engine.options.callTimeout()));
-            return new SagaChange(row).undone();
+            SagaChange change = call.compensate();
+            success = new LateSuccess(row, true);
+            return change;
         }
-        Payload request = Payload.of(type.request().write(code.request().apply(new StepScope(stored), input())));
-        SagaCall action = call.withRequest(request).withForwardOnly(row.current().role() == StepList.Role.THEN);
-        TryReply reply = answer(type.name(), () -> endpoint.act(action), engine.options.callTimeout());
+        TryReply reply = call.act(Payload.of(type.request().write(code.request().apply(new StepScope(stored), input()))));
         if (reply.reply() instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.BUSINESS) {
             return refused(refusal, false);
         }
-        requireDone(type.name(), reply.reply());
+        RemoteCall.requireDone(type.name(), reply.reply());
+        success = new LateSuccess(row, false);
         if (type.result().isEmpty()) {
             return acted(null);
         }
@@ -179,26 +209,6 @@ final class StepAttempt<I> {
                 result.clone(),
                 "Participant '" + type.name() + "' has acted, but its result");
         return acted(result);
-    }
-
-    /** Waits for the answer of a participant. Throws a {@link TxnException} if there is none. */
-    static <T> T answer(String participant, Supplier<CompletionStage<T>> call, Duration timeout) {
-        CompletionStage<T> stage = CallLimit.announce(timeout, call::get);
-        try {
-            return Uninterruptibly.get(stage.toCompletableFuture(), timeout);
-        } catch (ExecutionException e) {
-            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new TxnException("Participant '" + participant + "' failed: " + LogText.brief(cause), cause);
-        } catch (TimeoutException e) {
-            throw new TxnException("Participant '" + participant + "' did not answer within " + timeout, e);
-        }
-    }
-
-    static void requireDone(String participant, BranchReply reply) {
-        if (reply instanceof BranchReply.Refused refusal) {
-            throw new TxnException(
-                    "Participant '" + participant + "' answered " + refusal.code() + ": " + refusal.reason(), null);
-        }
     }
 
     /** Reads the input for each call, so that a step never sees what another one has changed in it. */
@@ -228,7 +238,14 @@ final class StepAttempt<I> {
         }
         Throwable shown = Secrets.hide(LogText.printable(failure));
         String error = LogText.brief(shown);
+        Optional<SagaChange> unusual = Optional.ofNullable(remoteCall).flatMap(call -> call.unusual(failure, error));
+        if (unusual.isPresent()) {
+            return unusual.get();
+        }
         SagaChange change = new SagaChange(row).failed(error);
+        if (remoteCall != null && remoteCall.needsMoreTime()) {
+            change.count(StepNotes.Note.TIMEOUTS);
+        }
         if (row.attempts == 0) {
             log.warn("{}: the call has failed", row, shown);
         }

@@ -6,6 +6,7 @@ import io.coordkit.saga.internal.StepCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +30,11 @@ record StepList(List<Entry> entries) {
     }
 
     /** @param participant empty unless the step is remote */
-    record Entry(String name, Kind kind, Role role, String participant) {}
+    record Entry(String name, Kind kind, Role role, String participant) {
+        private String text(String notes) {
+            return name + ":" + kind.name().charAt(0) + role.name().charAt(0) + notes + ":" + participant;
+        }
+    }
 
     static StepList of(Saga<?> saga) {
         List<Entry> entries = new ArrayList<>();
@@ -67,10 +72,9 @@ record StepList(List<Entry> entries) {
     }
 
     /** Returns a text such as {@code reserve:LS: charge:RP:payments}. */
-    String text() {
-        return entries.stream()
-                .map(step -> step.name() + ":" + step.kind().name().charAt(0)
-                        + step.role().name().charAt(0) + ":" + step.participant())
+    String text(StepNotes notes) {
+        return IntStream.range(0, size())
+                .mapToObj(index -> get(index).text(notes.text(index)))
                 .collect(Collectors.joining(" "));
     }
 

@@ -8,6 +8,7 @@ import io.coordkit.txn.internal.Values;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,15 @@ final class StepResults {
                 .putInt(result.length)
                 .put(result)
                 .array();
+    }
+
+    /** Removes the result of a step, and those of later steps. */
+    static byte[] before(byte[] results, int step) {
+        int end = 0;
+        while (end < results.length && results[end] != step) {
+            end += HEADER + ByteBuffer.wrap(results).getInt(end + 1);
+        }
+        return Arrays.copyOf(results, end);
     }
 
     /** Returns the result of a step of the saga's own version; empty if the row has none. */

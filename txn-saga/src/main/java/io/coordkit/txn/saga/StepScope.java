@@ -3,8 +3,6 @@ package io.coordkit.txn.saga;
 import io.coordkit.saga.SagaContext;
 import io.coordkit.saga.SagaStep;
 import java.sql.Connection;
-import java.util.HexFormat;
-import java.util.UUID;
 
 /** What the code of one step sees of its saga. Immutable. */
 class StepScope implements SagaContext {
@@ -56,20 +54,12 @@ class StepScope implements SagaContext {
 
         @Override
         public String key() {
-            return isCompensation ? key("COMPENSATE") : actionKey();
+            return CallKeys.outside(row, isCompensation);
         }
 
         @Override
         public String actionKey() {
-            return key("ACT");
-        }
-
-        /** Services remember these keys, so the way to compute them never changes. The UUID has version 8 (RFC 9562). */
-        private String key(String operation) {
-            String hash = SagaPlan.hash(row.start.run() + " " + row.current().name() + " " + operation);
-            long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);
-            long low = HexFormat.fromHexDigitsToLong(hash, 16, 32);
-            return new UUID((high & ~0xf000L) | 0x8000L, (low & (-1L >>> 2)) | Long.MIN_VALUE).toString();
+            return CallKeys.outside(row, false);
         }
     }
 }

@@ -2,13 +2,16 @@
 -- Times are milliseconds since 1970 UTC by the clock of this database. 9223372036854775807 means never.
 -- run_id: random, because an id can be used again after the retention. seen: 1, plus starts that raced with the first.
 -- steps: name, kind, role and participant of each step. plan: a hash of name, version and steps.
+-- After kind and role, a step in trouble has counts such as a1 or d2. While they change its calls, plan is inverted.
 -- state: 1 running, 2 compensating, 3 completed, 4 compensated, 5 abandoned.
 -- step_no: the current step, from 0. done: the number of actions that are known to be done.
 -- epoch: rises with each change, and so with each new owner.
 -- queue: the plan and the step that the saga waits for until due_ms; r while its owner runs it; x and the plan if it has
 -- finished but its participants do not know that yet; z after that. A finished saga has its end in due_ms.
 -- called_ms: when the current call was first made. doubt: 1 if a local step may have committed a part of its work.
--- attention: 0 none, 1 a call has failed, 2 a service may have forgotten its key, 3 a step is in doubt.
+-- attention: 0 none, 1 a call has failed, 2 a service may have forgotten its key, 3 a step is in doubt,
+-- 4 stopped by an operator, 5 a participant is in doubt, 6 a settled action lacks its result, 7 a settled call has
+-- succeeded late. A finished saga with 7 has the queue w.
 -- reason, last_error and changes are texts in UTF-8, which any database can store.
 CREATE TABLE IF NOT EXISTS coordkit_saga (
   id            VARCHAR(64) NOT NULL,

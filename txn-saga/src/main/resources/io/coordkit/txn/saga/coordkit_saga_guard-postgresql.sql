@@ -8,6 +8,7 @@
 -- created_ms, ended_ms: milliseconds since 1970 UTC by the clock of this database. ended_ms is NULL until the saga has
 -- reported its end. Only rows with such a time are ever deleted.
 -- If a run ends without a row, it gets one whose step begins with "end ".
+-- A row whose step begins with "act " or "compensate " counts the repeats of a call that have not returned.
 CREATE TABLE IF NOT EXISTS coordkit_saga_guard (
   run_id        VARCHAR(64) COLLATE "C" NOT NULL,
   step          VARCHAR(64) COLLATE "C" NOT NULL,

@@ -22,6 +22,10 @@ public final class SagaSection implements Section {
     public static final String CANCEL = "cancel";
     public static final String ABANDON = "abandon";
 
+    /** The admin knows best why it refuses one of these. */
+    private static final List<String> CHECKED_BY_ADMIN =
+            List.of(RETRY_CHECKED, Settling.STOP, Settling.TOOK_EFFECT, Settling.NO_EFFECT);
+
     private static final List<String> STATES = Stream.concat(
                     Stream.of("attention", "unfinished"),
                     SagaState.values().stream().map(SagaViews::name))
@@ -72,11 +76,9 @@ public final class SagaSection implements Section {
     public List<Action> actions() {
         return List.of(
                 new Action(RETRY, "Retry", "A process repeats the current action or compensation.", true),
-                new Action(
-                        RETRY_CHECKED,
-                        "Retry after a check",
-                        "Repeats a call that may already have taken effect. Check its effects first, and undo them.",
-                        false),
+                Settling.stop(),
+                Settling.tookEffect("The saga continues after the call that its details name."),
+                Settling.noEffect("If the saga still needs the call that its details name, it repeats it with a new key."),
                 new Action(CANCEL, "Cancel the saga", "Aborts the saga. A process then compensates its steps.", false),
                 new Action(
                         ABANDON,
@@ -162,11 +164,21 @@ public final class SagaSection implements Section {
         }
         // A check does no harm, so it is also accepted where none is needed.
         String action = order.action().equals(RETRY_CHECKED) && saga.isRetrySafe() ? RETRY : order.action();
-        if (!SagaViews.actions(saga).contains(action)) {
+        if (!CHECKED_BY_ADMIN.contains(action) && !SagaViews.actions(saga).contains(action)) {
             return result(Kind.REFUSED, id, refusal(saga, action));
         }
         try {
             return switch (action) {
+                case Settling.STOP ->
+                    done(
+                            sagas.stop(id, saga.revision(), who, why),
+                            id,
+                            "is stopped. To check and settle its call, see: " + TxnCommands.saga("show", id));
+                case Settling.TOOK_EFFECT, Settling.NO_EFFECT ->
+                    done(
+                            settle(sagas, order),
+                            id,
+                            "is settled. To see how it continues, run: " + TxnCommands.saga("show", id));
                 case CANCEL ->
                     done(
                             sagas.cancel(id, saga.revision(), who, why),
@@ -183,9 +195,18 @@ public final class SagaSection implements Section {
                             id,
                             "is retried. A running process, or the next one that starts, continues it");
             };
-        } catch (IllegalStateException e) { // the pivot has begun meanwhile, which keeps the revision
+        } catch (IllegalStateException e) { // also if the pivot has begun meanwhile, which keeps the revision
             return new Result(Kind.REFUSED, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Uses only the revision that the operator saw, because a check says nothing about later calls. */
+    private static boolean settle(SagaAdmin sagas, Order order) {
+        String who = order.storedOperator();
+        String why = order.storedReason();
+        return order.result().isPresent()
+                ? sagas.settle(order.key(), order.seen(), order.result().get().toByteArray(), who, why)
+                : sagas.settle(order.key(), order.seen(), order.action().equals(Settling.TOOK_EFFECT), who, why);
     }
 
     private static String refusal(SagaDetails saga, String action) {
@@ -195,7 +216,7 @@ public final class SagaSection implements Section {
         }
         return switch (action) {
             case RETRY ->
-                saga.isRetrySafe() ? state + ", and needs no retry" : "was not retried. " + SagaViews.advice(saga);
+                saga.isRetrySafe() ? state + ", and needs no retry" : "was not retried, because you must check and settle its call. See: " + TxnCommands.saga("show", saga.id());
             case CANCEL ->
                 saga.abortCause().isEmpty()
                         ? "cannot be cancelled, because a step that cannot be undone has begun"

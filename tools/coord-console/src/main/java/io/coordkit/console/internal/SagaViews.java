@@ -4,7 +4,6 @@ import io.coordkit.internal.Secrets;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
-import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -59,9 +58,18 @@ final class SagaViews {
 
     static List<String> actions(SagaDetails saga) {
         List<String> actions = new ArrayList<>();
+        if (saga.stoppedCall().filter(call -> call.canSettle(true)).isPresent()) {
+            actions.add(Settling.TOOK_EFFECT);
+        }
+        if (saga.stoppedCall().filter(call -> call.canSettle(false)).isPresent()) {
+            actions.add(Settling.NO_EFFECT);
+        }
         if (!saga.state().isFinished()) {
-            if (saga.needsAttention() || saga.attempts() > 0) {
-                actions.add(saga.isRetrySafe() ? SagaSection.RETRY : SagaSection.RETRY_CHECKED);
+            if (saga.isRetrySafe() && (saga.needsAttention() || saga.attempts() > 0)) {
+                actions.add(SagaSection.RETRY);
+            }
+            if (!saga.needsAttention() || SagaAdvice.mayResume(saga)) {
+                actions.add(Settling.STOP);
             }
             if (saga.isCancellable()) {
                 actions.add(SagaSection.CANCEL);
@@ -84,8 +92,8 @@ final class SagaViews {
                 .putIfPresent("next attempt", saga.nextAttempt())
                 .put("process", saga.owner())
                 .put("trace id", saga.traceId())
-                .put("revision", saga.revision())
-                .put("what to do", advice(saga));
+                .put("revision", saga.revision());
+        SagaAdvice.of(saga).forEach(facts::put);
         return new Detail(
                 row(saga),
                 facts.toMap(),
@@ -120,19 +128,5 @@ final class SagaViews {
                 change.who(),
                 "reason",
                 Secrets.hide(change.why()));
-    }
-
-    static String advice(SagaDetails saga) {
-        if (saga.state().isFinished()) {
-            return "";
-        }
-        if (!saga.needsAttention()) {
-            return "Nothing, while a process with this version of the saga is running. See: coordctl saga versions";
-        }
-        return saga.isRetrySafe()
-                ? "Remove the cause, then run: " + TxnCommands.saga("retry", saga.id())
-                : "The call of step '" + saga.step().orElse("")
-                        + "' may already have taken effect. Check its effects, and undo them. Then run: "
-                        + TxnCommands.saga("retry", saga.id(), "--checked", "--reason TEXT");
     }
 }

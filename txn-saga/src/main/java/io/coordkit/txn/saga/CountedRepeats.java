@@ -1,0 +1,65 @@
+package io.coordkit.txn.saga;
+
+import io.coordkit.CoordException;
+import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.saga.spi.SagaCall;
+import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.TryReply;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one call from killing a participant's process again and again. No saga is taken over then, so the participant
+ * counts: it commits a count before it runs a repeat, and deletes the count when the repeat has returned or thrown. A
+ * first call costs nothing and always runs, and so does the first one after an operator's retry. Thread-safe.
+ */
+final class CountedRepeats {
+    /** Begins the reason of the refusal. A saga that reads these words needs attention at once. */
+    static final String KILLS = "The call probably kills the participant's process";
+
+    private static final Logger log = LoggerFactory.getLogger(GuardedSagaParticipant.class);
+
+    private final Lane database;
+    private final GuardTable table;
+    private final Suspects suspects = new Suspects();
+
+    CountedRepeats(Lane database, GuardTable table) {
+        this.database = database;
+        this.table = table;
+    }
+
+    /** @param operation separates the count of an action from that of its compensation */
+    TryReply run(SagaCall call, String operation, Supplier<TryReply> work) {
+        if (!call.isRepeat()) {
+            return work.get();
+        }
+        String counter = operation + " " + SagaPlan.hash(call.step()).substring(0, 32);
+        int deaths = 1 + database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.repeats(sql, call, counter));
+        if (deaths >= Suspects.MAX_DEATHS) {
+            return GuardRow.refuse(
+                    BranchReply.Code.UNSUPPORTED, KILLS + ": " + (deaths - 1) + " repeats began, and never returned");
+        }
+        if (!suspects.admit(call, deaths)) {
+            throw new ParticipantBusyException(call + " waits for its turn, because a process died during it", null);
+        }
+        try {
+            database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.count(sql, call.run(), counter));
+            return work.get();
+        } finally {
+            forget(call, counter);
+        }
+    }
+
+    private void forget(SagaCall call, String counter) {
+        try {
+            database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.forgetRepeats(sql, call, counter));
+        } catch (CoordException e) { // the call's own outcome matters more
+            log.debug("{}: the count of repeats stays until the next one returns", call, e);
+        } finally {
+            suspects.leave(call);
+        }
+    }
+}
