@@ -22,6 +22,7 @@ public final class SagaCall {
     private final Instant sentAt;
     private final Payload request;
     private final boolean forwardOnly;
+    private final boolean repeat;
 
     private SagaCall(
             String run,
@@ -31,7 +32,8 @@ public final class SagaCall {
             String participant,
             Instant sentAt,
             Payload request,
-            boolean forwardOnly) {
+            boolean forwardOnly,
+            boolean repeat) {
         this.run = check("run", run);
         this.step = check("step", step);
         this.sagaId = check("saga id", sagaId);
@@ -40,6 +42,7 @@ public final class SagaCall {
         this.sentAt = Objects.requireNonNull(sentAt, "sentAt");
         this.request = Objects.requireNonNull(request, "request");
         this.forwardOnly = forwardOnly;
+        this.repeat = repeat;
     }
 
     /**
@@ -49,17 +52,22 @@ public final class SagaCall {
      */
     public static SagaCall of(
             String run, String step, String sagaId, String sagaName, String participant, Instant sentAt) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, EMPTY, false);
+        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, EMPTY, false, false);
     }
 
     /** Returns a copy of this call with the request of an action. */
     public SagaCall withRequest(Payload newRequest) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, newRequest, forwardOnly);
+        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, newRequest, forwardOnly, repeat);
     }
 
     /** Returns a copy of this call with that value of {@link #isForwardOnly}. */
     public SagaCall withForwardOnly(boolean newForwardOnly) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, request, newForwardOnly);
+        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, request, newForwardOnly, repeat);
+    }
+
+    /** Returns a copy of this call with that value of {@link #isRepeat}. */
+    public SagaCall withRepeat(boolean newRepeat) {
+        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, request, forwardOnly, newRepeat);
     }
 
     /**
@@ -118,6 +126,14 @@ public final class SagaCall {
      */
     public boolean isForwardOnly() {
         return forwardOnly;
+    }
+
+    /**
+     * Whether an earlier attempt of this call has failed. By this hint, a participant finds a call that kills its
+     * process. A call without it can be a duplicate too.
+     */
+    public boolean isRepeat() {
+        return repeat;
     }
 
     private static String check(String field, String value) {

@@ -43,13 +43,23 @@ class OperationsPageTest {
     void walkThrough_resolvesTheSagasAndMessages(@TempDir Path folder) throws IOException, SQLException {
         String url = TxnShop.Store.POSTGRESQL.create();
         try (SagaShop shop = new SagaShop(url)) {
-            List.of("order-21", "order-22", "order-23").forEach(id -> shop.stuck(shop.checkout, id, "pay"));
+            List.of("order-21", "order-22", "order-23", "order-24").forEach(id -> shop.stuck(shop.checkout, id, "pay"));
             String poison = shop.blocked("a", "poison");
             shop.send("mail", "a", "behind");
             shop.blocked("b", "other");
             shop.down.retainAll(List.of("poison"));
 
-            run("A saga needs attention", config(folder, url, "sagas:\n    database"), text -> text);
+            run(
+                    "A saga needs attention",
+                    config(folder, url, "sagas:\n    database"),
+                    text -> text.replace(
+                            "$REVISION",
+                            shop.kit
+                                    .sagas()
+                                    .admin()
+                                    .show("order-24")
+                                    .orElseThrow()
+                                    .revision()));
             run(
                     "A message is stuck",
                     config(folder, url, "outbox:\n    database"),
@@ -58,6 +68,7 @@ class OperationsPageTest {
             shop.awaitState("order-21", SagaState.COMPLETED);
             shop.awaitState("order-22", SagaState.COMPENSATED);
             shop.awaitState("order-23", SagaState.ABANDONED);
+            shop.awaitState("order-24", SagaState.COMPLETED);
             shop.awaitDelivery("behind");
             shop.awaitDelivery("other");
         }

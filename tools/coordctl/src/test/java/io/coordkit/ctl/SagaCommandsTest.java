@@ -82,7 +82,7 @@ class SagaCommandsTest {
             assertThat(shop.ctl("saga", "retry", "--name=refund")
                             .expect(Exit.FAILED)
                             .err())
-                    .contains("coordctl saga retry r --checked --reason TEXT");
+                    .contains("check and settle its call", "coordctl saga show r");
             shop.ctl("saga", "retry", "r").expect(Exit.FAILED);
             assertThat(ids(shop, "--state=attention")).containsExactly("r");
 
@@ -205,6 +205,10 @@ class SagaCommandsTest {
             saga retry a --name b                           | either ids
             saga retry a --checked                          | --reason
             saga retry --name a --checked --reason b        | exactly one id
+            saga settle a --reason b                        | either --took-effect
+            saga settle a --reason b --no-effect            | --if-revision
+            saga settle a --reason b --no-effect --result c | has a result
+            saga settle a --reason b --took-effect --result-file none | cannot be read
             saga abandon a                                  | --reason
             saga cancel a --uri jdbc:h2:mem: --reason=      | 1 to 300
             message retry                                   | either ids

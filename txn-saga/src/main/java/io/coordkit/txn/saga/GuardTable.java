@@ -97,7 +97,8 @@ final class GuardTable {
 
     /** Reads a count of {@link CountedRepeats}. It has a row of its own, whose step is the name of the counter. */
     int repeats(Statements sql, SagaCall call, String counter) throws SQLException {
-        return sql.first(row -> row.getInt(1), "SELECT seen FROM " + table + ONE, call.run(), counter).orElse(0);
+        return sql.first(row -> row.getInt(1), "SELECT seen FROM " + table + ONE, call.run(), counter)
+                .orElse(0);
     }
 
     /** Inserts or counts a row that belongs to no real step. Returns whether it is new. */
@@ -118,7 +119,12 @@ final class GuardTable {
         Set<String> unknown = new TreeSet<>(runs);
         // The count of a running repeat is no such row, because it will be deleted.
         String lasting = " AND (step = ? OR step NOT LIKE '% %')";
-        sql.list(row -> row.getString(1), "SELECT run_id FROM " + table + ofRuns(runs) + lasting, runs, participant, endStep)
+        sql.list(
+                        row -> row.getString(1),
+                        "SELECT run_id FROM " + table + ofRuns(runs) + lasting,
+                        runs,
+                        participant,
+                        endStep)
                 .forEach(unknown::remove);
         for (String run : unknown) {
             count(sql, run, endStep);

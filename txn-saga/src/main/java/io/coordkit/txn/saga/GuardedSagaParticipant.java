@@ -54,7 +54,13 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     private final Lane database;
 
     GuardedSagaParticipant(
-            String name, Guard guard, GuardedCalls calls, CountedRepeats repeats, GuardPurge purge, ParticipantWorkers workers, Lane database) {
+            String name,
+            Guard guard,
+            GuardedCalls calls,
+            CountedRepeats repeats,
+            GuardPurge purge,
+            ParticipantWorkers workers,
+            Lane database) {
         this.name = name;
         this.guard = guard;
         this.calls = calls;
@@ -121,10 +127,13 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
-        return Stages.map(answer(call, "compensate", QueuedCall.compensation(call), () -> guard.compensate(call)), TryReply::reply);
+        return Stages.map(
+                answer(call, "compensate", QueuedCall.compensation(call), () -> guard.compensate(call)),
+                TryReply::reply);
     }
 
-    private CompletionStage<TryReply> answer(SagaCall call, String operation, QueuedCall queued, Statements.Call<TryReply> work) {
+    private CompletionStage<TryReply> answer(
+            SagaCall call, String operation, QueuedCall queued, Statements.Call<TryReply> work) {
         LogContext context = LogContext.here(call.sagaId());
         Supplier<TryReply> guarded = () -> calls.run(call, call.run(), call.step(), work);
         return workers.submit(gate(), queued, () -> context.call(() -> repeats.run(call, operation, guarded)));

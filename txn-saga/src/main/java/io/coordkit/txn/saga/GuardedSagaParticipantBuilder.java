@@ -103,6 +103,12 @@ public final class GuardedSagaParticipantBuilder {
         GuardPurge purge = new GuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(
-                logic.name(), guard, new GuardedCalls(new BranchTurns(found.dialect())), new CountedRepeats(database, table), purge, workers, database);
+                logic.name(),
+                guard,
+                new GuardedCalls(new BranchTurns(found.dialect())),
+                new CountedRepeats(database, table),
+                purge,
+                workers,
+                database);
     }
 }

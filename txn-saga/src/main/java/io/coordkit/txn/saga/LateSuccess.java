@@ -52,7 +52,8 @@ record LateSuccess(SagaRow caller, boolean isCompensation) {
 
     private String call() {
         boolean hasKey = caller.current().kind() == StepList.Kind.OUTSIDE;
-        return (isCompensation ? "The compensation" : "The action") + " of step '" + caller.current().name() + "'"
+        return (isCompensation ? "The compensation" : "The action") + " of step '"
+                + caller.current().name() + "'"
                 + (hasKey ? " with key " + CallKeys.outside(caller, isCompensation) : "");
     }
 

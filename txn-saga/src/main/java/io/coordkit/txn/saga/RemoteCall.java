@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.LogText;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -58,8 +59,8 @@ final class RemoteCall {
     }
 
     TryReply act(Payload request) {
-        TryReply answer = await(
-                () -> endpoint.act(call.withRequest(request).withForwardOnly(row.current().role() == StepList.Role.THEN)));
+        TryReply answer = await(() -> endpoint.act(
+                call.withRequest(request).withForwardOnly(row.current().role() == StepList.Role.THEN)));
         reply = answer.reply();
         return answer;
     }
@@ -80,7 +81,7 @@ final class RemoteCall {
         long began = System.nanoTime();
         T answer;
         try {
-            answer = answer(participant, send.get(), timeout);
+            answer = answer(participant, send, timeout);
         } finally {
             waited = Duration.ofNanos(System.nanoTime() - began);
         }
@@ -123,7 +124,8 @@ final class RemoteCall {
     }
 
     /** Waits for the answer of a participant. Throws a {@link TxnException} if there is none. */
-    static <T> T answer(String participant, CompletionStage<T> stage, Duration timeout) {
+    static <T> T answer(String participant, Supplier<CompletionStage<T>> send, Duration timeout) {
+        CompletionStage<T> stage = CallLimit.announce(timeout, send::get);
         try {
             return Uninterruptibly.get(stage.toCompletableFuture(), timeout);
         } catch (ExecutionException e) {

@@ -127,13 +127,16 @@ final class SagaCleanup {
     }
 
     private void forget(List<SagaQueues.Finished> sagas, List<String> participants) {
-        List<String> all = sagas.stream().flatMap(saga -> CallKeys.runs(saga.run(), saga.notes())).toList();
+        List<String> all = sagas.stream()
+                .flatMap(saga -> CallKeys.runs(saga.run(), saga.notes()))
+                .toList();
         for (String name : participants) {
             SagaEndpoint endpoint =
                     Objects.requireNonNull(options.participants().get(name));
             for (int from = 0; from < all.size(); from += SagaCall.MAX_FORGOTTEN) {
                 List<String> runs = all.subList(from, Math.min(all.size(), from + SagaCall.MAX_FORGOTTEN));
-                RemoteCall.requireDone(name, RemoteCall.answer(name, endpoint.forget(name, runs), options.callTimeout()));
+                RemoteCall.requireDone(
+                        name, RemoteCall.answer(name, () -> endpoint.forget(name, runs), options.callTimeout()));
             }
         }
         store.call(sql -> {

@@ -153,7 +153,8 @@ final class SagaDispatcher {
     }
 
     private void handOver(SagaQueues.Candidate saga, boolean hasOwnerDied) {
-        SagaPlan<?> plan = engine.plans.get(engine.plans.containsKey(saga.plan()) ? saga.plan() : SagaPlan.twin(saga.plan()));
+        SagaPlan<?> plan =
+                engine.plans.get(engine.plans.containsKey(saga.plan()) ? saga.plan() : SagaPlan.twin(saga.plan()));
         if (plan == null || handedOver.contains(saga.run())) {
             return;
         }

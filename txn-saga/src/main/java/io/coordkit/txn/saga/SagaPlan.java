@@ -19,7 +19,8 @@ import java.util.UUID;
 record SagaPlan<I>(Saga<I> saga, String key, StepList steps, List<StepPool> pools) {
 
     static String keyOf(Saga<?> saga, StepList steps) {
-        return hash(saga.name() + " " + saga.version() + " " + steps.text(StepNotes.NONE)).substring(0, 16);
+        return hash(saga.name() + " " + saga.version() + " " + steps.text(StepNotes.NONE))
+                .substring(0, 16);
     }
 
     /**

@@ -67,7 +67,10 @@ final class SagaQueues {
                         + Statements.marks(page.getKey()) + ") AND due_ms <= " + now + " + " + within.toMillis()
                         + " ORDER BY queue, due_ms LIMIT " + page.getValue() + ")")
                 .collect(Collectors.joining(" UNION ALL "));
-        return sql.list(SagaQueues::candidate, pages, limits.keySet().stream().flatMap(List::stream).toList());
+        return sql.list(
+                SagaQueues::candidate,
+                pages,
+                limits.keySet().stream().flatMap(List::stream).toList());
     }
 
     /** Returns the sagas that have an owner. Each process owns only a limited number. */

@@ -148,9 +148,7 @@ final class SqlSagaAdmin implements SagaAdmin {
         return change("cancel", id, revision, who, why, row -> {
             if (!row.isCancellable()) {
                 throw new IllegalStateException(row + " cannot be cancelled, because "
-                        + (row.isCompensating()
-                                ? "it has already aborted"
-                                : "a step that cannot be undone has begun"));
+                        + (row.isCompensating() ? "it has already aborted" : "a step that cannot be undone has begun"));
             }
             return new SagaChange(row).abort("cancelled", why).release(Duration.ZERO);
         });

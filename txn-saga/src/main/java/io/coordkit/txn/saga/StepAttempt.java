@@ -163,7 +163,10 @@ final class StepAttempt<I> {
             if (!row.isCompensating()) {
                 throw new TxnException("The call has taken effect, but its result is refused: " + LogText.brief(e), e);
             }
-            if (engine.store.find(row.id()).filter(now -> now.epoch == row.epoch).isEmpty()) {
+            if (engine.store
+                    .find(row.id())
+                    .filter(now -> now.epoch == row.epoch)
+                    .isEmpty()) {
                 throw new LocalSteps.Overtaken(row); // an operator may have stopped the saga, to undo the call by hand
             }
             isCompensation = true;
@@ -189,7 +192,8 @@ final class StepAttempt<I> {
             success = new LateSuccess(row, true);
             return change;
         }
-        TryReply reply = call.act(Payload.of(type.request().write(code.request().apply(new StepScope(stored), input()))));
+        TryReply reply =
+                call.act(Payload.of(type.request().write(code.request().apply(new StepScope(stored), input()))));
         if (reply.reply() instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.BUSINESS) {
             return refused(refusal, false);
         }

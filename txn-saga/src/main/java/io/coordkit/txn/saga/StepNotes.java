@@ -81,7 +81,10 @@ record StepNotes(Map<Place, Integer> numbers) {
 
     /** The greatest number of all steps. */
     int max(Note note) {
-        return numbers.keySet().stream().mapToInt(place -> get(place.step(), note)).max().orElse(0);
+        return numbers.keySet().stream()
+                .mapToInt(place -> get(place.step(), note))
+                .max()
+                .orElse(0);
     }
 
     StepNotes with(int step, Note note, int number) {

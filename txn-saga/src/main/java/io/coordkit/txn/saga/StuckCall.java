@@ -54,7 +54,8 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
         return row.isPartlyDone()
                 ? partlyDone()
                 : change.stop(
-                        Attention.STOPPED, row.lastError.isEmpty() ? "An operator has stopped the call" : row.lastError);
+                        Attention.STOPPED,
+                        row.lastError.isEmpty() ? "An operator has stopped the call" : row.lastError);
     }
 
     SagaChange partlyDone() {

@@ -214,4 +214,17 @@ abstract class GuardCases extends GuardedContract {
             assertThat(effects(call)).hasSize(1);
         }
     }
+
+    @Test
+    void theCountOfARepeat_isStoredOnlyWhileItRuns() throws Exception {
+        try (SagaEndpoint mail = GuardedSagaParticipant.irreversible(database(), MAIL, (step, text) -> {
+                    assertThat(storedRuns()).as("the committed count").hasSize(1);
+                    return null;
+                })
+                .open()) {
+            assertThat(get(mail.act(call(run, "send").withRepeat(true))).reply())
+                    .isEqualTo(new BranchReply.Done());
+        }
+        assertThat(storedRuns()).as("the step's own row").hasSize(1);
+    }
 }

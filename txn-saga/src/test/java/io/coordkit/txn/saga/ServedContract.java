@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -179,5 +180,19 @@ abstract class ServedContract extends GuardedContract {
                 .contains("secret")
                 .doesNotContain(wrong);
         assertThat(guardRows(saga)).isEmpty();
+    }
+
+    @Test
+    final void aRepeat_arrivesAsOne() throws Exception {
+        List<Boolean> seen = new CopyOnWriteArrayList<>();
+        URI uri = serve(Map.of("stock", new ScriptedParticipant((call, acts) -> {
+            seen.add(call.isRepeat());
+            return ScriptedParticipant.done();
+        })));
+        try (SagaEndpoint client = client(uri, SECRET)) {
+            get(client.act(call(run, "reserve")));
+            get(client.compensate(call(run, "reserve").withRepeat(true)));
+        }
+        assertThat(seen).containsExactly(false, true);
     }
 }

@@ -49,7 +49,8 @@ final class SagaAdvice {
                 + saga.step().orElse("") + "' no longer runs, and check its effects"
                 + (call.key().isEmpty() ? "" : ", for key " + call.key());
         return mayResume(saga)
-                ? check + ". An abort would resume the saga. So before any work by hand, stop it and look here again: " + stop(saga)
+                ? check + ". An abort would resume the saga. So before any work by hand, stop it and look here again: "
+                        + stop(saga)
                 : check;
     }
 

@@ -78,7 +78,8 @@ public final class SagaSection implements Section {
                 new Action(RETRY, "Retry", "A process repeats the current action or compensation.", true),
                 Settling.stop(),
                 Settling.tookEffect("The saga continues after the call that its details name."),
-                Settling.noEffect("If the saga still needs the call that its details name, it repeats it with a new key."),
+                Settling.noEffect(
+                        "If the saga still needs the call that its details name, it repeats it with a new key."),
                 new Action(CANCEL, "Cancel the saga", "Aborts the saga. A process then compensates its steps.", false),
                 new Action(
                         ABANDON,
@@ -216,7 +217,10 @@ public final class SagaSection implements Section {
         }
         return switch (action) {
             case RETRY ->
-                saga.isRetrySafe() ? state + ", and needs no retry" : "was not retried, because you must check and settle its call. See: " + TxnCommands.saga("show", saga.id());
+                saga.isRetrySafe()
+                        ? state + ", and needs no retry"
+                        : "was not retried, because you must check and settle its call. See: "
+                                + TxnCommands.saga("show", saga.id());
             case CANCEL ->
                 saga.abortCause().isEmpty()
                         ? "cannot be cancelled, because a step that cannot be undone has begun"

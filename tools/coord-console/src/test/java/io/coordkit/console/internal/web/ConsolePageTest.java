@@ -3,16 +3,27 @@ package io.coordkit.console.internal.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitConfig;
 import io.coordkit.console.CoordConsole;
 import io.coordkit.console.internal.Order;
+import io.coordkit.console.internal.SagaSection;
+import io.coordkit.console.internal.Section;
 import io.coordkit.lock.Hold;
+import io.coordkit.saga.KeyGuarantee;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaRun;
+import io.coordkit.saga.SagaState;
+import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -57,7 +68,7 @@ class ConsolePageTest {
         }
     }
 
-    private void open(Parcels... sections) throws IOException {
+    private void open(Section... sections) throws IOException {
         server = ConsoleServer.start(List.of(sections), 0, false, "ada");
         browser.open(server.uri().toString());
         browser.await("#mode", "Actions allowed");
@@ -206,6 +217,39 @@ class ConsolePageTest {
         drop();
         browser.await("#progress", "Done");
         assertThat(parcels.done).containsExactly(new Order("drop", name, "v2", "ada", "lost"));
+    }
+
+    @Test
+    void operator_stopsACall_andSettlesItWithItsResult() throws Exception {
+        SagaStep<String, String> charge = SagaStep.outside(
+                "charge", KeyGuarantee.repeatsAnswers(Duration.ofDays(1)), Codec.text(), (step, input) -> {
+                    throw new IOException("read timed out");
+                });
+        Saga<String> saga = Saga.named("checkout", 1, Codec.text()).pivot(charge);
+        Map<String, String> settings = Map.of("coordkit.sagas.database", "jdbc:h2:mem:settling;WRITE_DELAY=0");
+        try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(settings))) {
+            SagaRun run = kit.sagas().register(saga).start(saga, "order-1", "");
+            open(new SagaSection(kit.sagas()::admin));
+            click("#tabs a", "Sagas");
+            click("#rows a", "order-1");
+            click("#view button", "Stop the call");
+            assertThat(texts("#returned:not([hidden])")).isEqualTo(List.of());
+            browser.press("to check", Keys.ENTER);
+            browser.await("#progress", "Done");
+            close();
+
+            browser.await("#detail", "action of step 'charge'");
+            click("#view button", "It took effect");
+            browser.press("found at the provider", Keys.TAB, MARKUP);
+            pictures("console-settle", 800);
+            browser.press(Keys.ENTER);
+            browser.await("#progress", "Done");
+            close();
+
+            browser.await(".part", "found at the provider");
+            assertThat(run.await(Shop.PATIENCE).state()).isEqualTo(SagaState.COMPLETED);
+            assertThat(run.result(charge)).hasValue(MARKUP);
+        }
     }
 
     private void drop() {
