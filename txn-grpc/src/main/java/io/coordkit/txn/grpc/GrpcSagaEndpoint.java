@@ -44,7 +44,6 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                 .setSentAtMillis(call.sentAt().toEpochMilli())
                 .setRequest(ByteString.copyFrom(call.request().toByteArray()))
                 .setForwardOnly(call.isForwardOnly())
-                .setRepeat(call.isRepeat())
                 .build();
         return link.call(
                 method,
@@ -54,7 +53,8 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                 ack -> ack.hasResult()
                         ? TryReply.done(Payload.of(ack.getResult().toByteArray()))
                         : TryReply.of(new BranchReply.Done()),
-                failure -> Refusals.fromFailure(failure).map(TryReply::of));
+                failure -> Refusals.fromFailure(failure).map(TryReply::of),
+                RepeatHeader.sending(call.isRepeat()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.coordkit.internal.VersionConflict;
 import io.coordkit.txn.TxnException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -58,12 +59,14 @@ final class Link {
             String trace,
             Predicate<A> repeats,
             Function<A, R> yes,
-            Function<Throwable, Optional<R>> refusal) {
+            Function<Throwable, Optional<R>> refusal,
+            ClientInterceptor... headers) {
         reconnect.begin();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
         Channel traced = ClientInterceptors.intercept(channel, Traces.sending(trace));
+        Channel withHeaders = ClientInterceptors.intercept(traced, headers);
         ListenableFuture<A> ack =
-                RootContext.call(() -> ClientCalls.futureUnaryCall(traced.newCall(method, options), request));
+                RootContext.call(() -> ClientCalls.futureUnaryCall(withHeaders.newCall(method, options), request));
         Function<A, R> checked = answer -> {
             if (!repeats.test(answer)) {
                 throw new TxnException(

@@ -51,7 +51,7 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
                             request.getParticipant(),
                             Instant.ofEpochMilli(request.getSentAtMillis()))
                     .withRequest(Payload.of(request.getRequest().toByteArray()))
-                    .withRepeat(request.getRepeat())
+                    .withRepeat(RepeatHeader.isReceived())
                     .withForwardOnly(request.getForwardOnly());
         } catch (IllegalArgumentException e) {
             answer.onError(Replies.malformed(e));
