@@ -27,13 +27,15 @@ public final class TransferThreads implements Executor {
     }
 
     /**
-     * Sets two system properties, unless they are set already. The JDK reads them only when the first server of the JVM
+     * Sets three system properties, unless they are set. The JDK reads them only when the first server of the JVM
      * starts, so call this before each server is created. The first one avoids a delay of 40 ms for each answer. The
-     * second one frees abandoned connections, and is longer than the longest call to a participant.
+     * second one frees abandoned connections, and is longer than the longest call to a participant. Without the
+     * third one, the server closes connections without notice as soon as 200 are idle.
      */
     public static void configureTheJdk() {
         System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "660");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxIdleConnections", "10000");
     }
 
     @Override

@@ -13,15 +13,13 @@ public final class WrongSecrets {
     private static final Duration QUIET = Duration.ofSeconds(5);
 
     private final Logger log;
-    private final LongSupplier ticker;
-    private final AtomicLong quietUntil;
+    private final Throttle warnings;
     private final AtomicLong suppressed = new AtomicLong();
 
     /** @param ticker returns monotonic nanoseconds */
     public WrongSecrets(Logger log, LongSupplier ticker) {
         this.log = log;
-        this.ticker = ticker;
-        this.quietUntil = new AtomicLong(ticker.getAsLong());
+        this.warnings = new Throttle(QUIET, ticker);
     }
 
     /**
@@ -33,9 +31,7 @@ public final class WrongSecrets {
      */
     public String report(String call, Object peer, boolean hasSecret) {
         String problem = hasSecret ? "the call has a wrong secret" : "the call has no secret";
-        long now = ticker.getAsLong();
-        long until = quietUntil.get();
-        if (now - until < 0 || !quietUntil.compareAndSet(until, now + QUIET.toNanos())) {
+        if (!warnings.tryPass()) {
             suppressed.incrementAndGet();
         } else {
             log.warn(

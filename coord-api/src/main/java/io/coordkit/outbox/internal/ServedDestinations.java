@@ -2,11 +2,14 @@ package io.coordkit.outbox.internal;
 
 import io.coordkit.internal.Framework;
 import io.coordkit.internal.LogContext;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.Throttle;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.internal.ServerThreads;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,20 +17,24 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The destinations that a server offers to other services. Each has threads of its own, so a destination that hangs
- * delays no other one. The threads exist only while there is work. Thread-safe.
+ * delays no other one. The repeat of a message whose call still runs gets the outcome of that call. Thread-safe.
  */
 public final class ServedDestinations {
-    private static final int THREADS = 32;
-    private static final int QUEUE = 200;
+    private static final Logger log = LoggerFactory.getLogger(ServedDestinations.class);
 
-    private record Served(Destination destination, Executor threads) {}
+    /** The latest attempt that waits for a running call. */
+    private record Waiter(int attempt, CompletableFuture<Message> outcome) {}
 
-    private final Map<String, Served> served = new TreeMap<>();
+    private final Map<String, Destination> served = new TreeMap<>();
+    private final Map<List<String>, Waiter> running = new HashMap<>();
+    private final ServerThreads threads = ServerThreads.forDestinations();
+    private final Throttle warnings = Throttle.forWarnings();
 
     /** Closed by the framework in which the destinations run. */
     private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
@@ -38,12 +45,8 @@ public final class ServedDestinations {
      * @throws IllegalArgumentException if a name is malformed
      */
     public ServedDestinations(Map<String, ? extends Destination> destinations) {
-        Threads threads = Threads.ofOpener();
-        destinations.forEach((name, destination) -> served.put(
-                MessageLimits.name("destination", name),
-                new Served(
-                        Objects.requireNonNull(destination, name),
-                        threads.pool("coordkit-destination", THREADS, QUEUE))));
+        destinations.forEach((name, destination) ->
+                served.put(MessageLimits.name("destination", name), Objects.requireNonNull(destination, name)));
         Framework framework = Framework.onClassPath();
         destinations.forEach((name, destination) ->
                 framework.requireSynchronous("Destination '" + name + "'", destination, Destination.class));
@@ -58,13 +61,49 @@ public final class ServedDestinations {
 
     /** Delivers a message whose destination is not {@link #unknown}. The stage completes with that message. */
     public CompletionStage<Message> deliver(Message message, LogContext context) {
-        Served target = Objects.requireNonNull(served.get(message.destination()));
-        try {
-            return CompletableFuture.supplyAsync(
-                    () -> context.call(() -> deliver(target.destination(), message)), target.threads());
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedStage(
-                    new ParticipantBusyException(message + ": too many messages are waiting", e));
+        Destination target = Objects.requireNonNull(served.get(message.destination()));
+        List<String> key = List.of(message.destination(), message.id());
+        Waiter waiter = new Waiter(message.attempt(), new CompletableFuture<>());
+        Waiter earlier;
+        synchronized (running) {
+            earlier = running.get(key);
+            if (earlier != null && earlier.attempt() >= waiter.attempt()) {
+                return earlier.outcome();
+            }
+            running.put(key, waiter);
+        }
+        if (earlier == null) {
+            boolean isRepeat = message.attempt() > 1;
+            var unused = threads.call(
+                            message.destination(), isRepeat, () -> context.call(() -> deliver(target, message)))
+                    .whenComplete((delivered, failure) -> end(key, message, failure));
+        } else {
+            dismiss(earlier, message);
+        }
+        return waiter.outcome();
+    }
+
+    /** Its sender has given up. Without an answer, the requests for a call that hangs would fill the memory. */
+    private void dismiss(Waiter earlier, Message repeat) {
+        if (warnings.tryPass()) {
+            log.warn(
+                    "{} is repeated while its earlier call still runs, and waits for that call. If the destination is"
+                            + " slow, raise coordkit.outbox.call-timeout at the sender. If the call never returns,"
+                            + " restart this process",
+                    repeat);
+        }
+        earlier.outcome().completeExceptionally(new ParticipantBusyException("Its call still runs", null));
+    }
+
+    private void end(List<String> key, Message message, @Nullable Throwable failure) {
+        Waiter last;
+        synchronized (running) {
+            last = Objects.requireNonNull(running.remove(key));
+        }
+        if (failure == null) {
+            last.outcome().complete(message);
+        } else {
+            last.outcome().completeExceptionally(failure);
         }
     }
 

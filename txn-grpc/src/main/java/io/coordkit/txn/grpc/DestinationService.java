@@ -13,6 +13,7 @@ import java.util.Map;
 
 /** The gRPC service that passes each message to the destination that it names. Never blocks. Thread-safe. */
 final class DestinationService extends MessageDestinationGrpc.MessageDestinationImplBase {
+    private final Replies replies = new Replies("destination", "Its sender repeats it");
     private final ServedDestinations destinations;
 
     DestinationService(Map<String, ? extends Destination> destinations) {
@@ -40,9 +41,8 @@ final class DestinationService extends MessageDestinationGrpc.MessageDestination
                 .ifPresentOrElse(
                         reason -> answer.onError(
                                 Status.NOT_FOUND.withDescription(reason).asException()),
-                        () -> Replies.send(
+                        () -> replies.send(
                                 message,
-                                Replies.Role.DESTINATION,
                                 destinations.deliver(message, Traces.context(message.id())),
                                 answer,
                                 delivered -> new BranchReply.Done(),

@@ -1,6 +1,7 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.grpc.Channel;
 import java.net.URI;
@@ -21,14 +22,14 @@ public final class GrpcDestinationProvider implements DestinationProvider {
 
     @Override
     public DestinationProvider.Remote open(URI uri, Settings settings, Duration callTimeout) {
-        return GrpcMessages.destination(Link.open(uri, settings, callTimeout));
+        return GrpcMessages.destination(Link.open(uri, settings, CallLimit.atLeast(callTimeout)));
     }
 
     @Override
     public Optional<DestinationProvider.Remote> using(Object client, Settings settings, Duration callTimeout) {
         return client instanceof Channel channel
                 ? Optional.of(GrpcMessages.destination(
-                        Link.given(channel, GrpcEndpointProvider.access(settings), callTimeout)))
+                        Link.given(channel, GrpcEndpointProvider.access(settings), CallLimit.atLeast(callTimeout))))
                 : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.grpc;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.txn.grpc.v1.BranchAck;
 import io.coordkit.txn.grpc.v1.BranchRequest;
 import io.coordkit.txn.grpc.v1.ParticipantGrpc;
@@ -14,7 +15,6 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -31,27 +31,27 @@ import java.util.concurrent.TimeUnit;
 final class GrpcEndpoint implements BranchEndpoint {
     private final ParticipantFutureStub stub;
     private final Reconnect reconnect;
-    private final Duration callTimeout;
+    private final CallLimit limit;
     private final boolean mayBlock;
     private final Runnable onClose;
 
-    private GrpcEndpoint(Channel channel, Access access, Duration callTimeout, boolean mayBlock, Runnable onClose) {
+    private GrpcEndpoint(Channel channel, Access access, CallLimit limit, boolean mayBlock, Runnable onClose) {
         this.stub = ParticipantGrpc.newFutureStub(SecretHeader.on(channel, access))
                 .withInterceptors(new BranchClientInterceptor());
         this.reconnect = new Reconnect(channel, System::nanoTime);
-        this.callTimeout = callTimeout;
+        this.limit = limit;
         this.mayBlock = mayBlock;
         this.onClose = onClose;
     }
 
     /** The application's channel may have interceptors that block, for example while they wait for an access token. */
-    static GrpcEndpoint onGivenChannel(Channel channel, Access access, Duration callTimeout, Runnable onClose) {
-        return new GrpcEndpoint(channel, access, callTimeout, true, onClose);
+    static GrpcEndpoint onGivenChannel(Channel channel, Access access, CallLimit limit, Runnable onClose) {
+        return new GrpcEndpoint(channel, access, limit, true, onClose);
     }
 
     /** A channel that Coordkit has built never blocks, because its own threads send the call and wait for the answer. */
-    static GrpcEndpoint onOwnChannel(ManagedChannel channel, Access access, Duration callTimeout) {
-        return new GrpcEndpoint(channel, access, callTimeout, false, channel::shutdownNow);
+    static GrpcEndpoint onOwnChannel(ManagedChannel channel, Access access, CallLimit limit) {
+        return new GrpcEndpoint(channel, access, limit, false, channel::shutdownNow);
     }
 
     @Override
@@ -91,7 +91,7 @@ final class GrpcEndpoint implements BranchEndpoint {
 
     private ParticipantFutureStub stubFor(BranchCall call) {
         return stub.withOption(BranchClientInterceptor.HEADERS, BranchHeaders.of(call))
-                .withDeadlineAfter(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
+                .withDeadlineAfter(limit.ofThisCall().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private static BranchRequest request(BranchCall call) {

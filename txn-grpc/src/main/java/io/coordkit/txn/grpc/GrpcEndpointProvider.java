@@ -2,6 +2,7 @@ package io.coordkit.txn.grpc;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
@@ -56,7 +57,8 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider {
     public BranchEndpoint open(URI uri, Settings settings, Duration callTimeout) {
         Access access = access(settings);
         GeneratedCode.load();
-        return VersionConflict.explaining(() -> GrpcEndpoint.onOwnChannel(channel(uri, settings), access, callTimeout));
+        return VersionConflict.explaining(
+                () -> GrpcEndpoint.onOwnChannel(channel(uri, settings), access, CallLimit.exactly(callTimeout)));
     }
 
     /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */

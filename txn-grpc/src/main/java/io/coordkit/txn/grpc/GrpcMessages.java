@@ -30,14 +30,14 @@ public final class GrpcMessages {
     private GrpcMessages() {}
 
     /**
-     * Returns a destination that delivers messages through this channel. A delivery times out after 5 s. The caller closes
-     * the channel.
+     * Returns a destination that delivers messages through this channel. A delivery may take as long as its outbox
+     * waits, and at least 5 s. The caller closes the channel.
      */
     public static Destination destination(Channel channel, Access access) {
-        return destination(channel, access, GrpcParticipants.CALL_TIMEOUT);
+        return destination(Link.given(channel, access, GrpcParticipants.DEFAULT_LIMIT));
     }
 
-    /** As {@link #destination(Channel, Access)}, with a timeout of 10 ms to 10 minutes. */
+    /** As {@link #destination(Channel, Access)}, with a fixed timeout of 10 ms to 10 minutes. */
     public static Destination destination(Channel channel, Access access, Duration callTimeout) {
         return destination(Link.given(channel, access, GrpcParticipants.checked(callTimeout)));
     }
@@ -66,7 +66,7 @@ public final class GrpcMessages {
     /**
      * Returns the gRPC service for these destinations. Add it to a server. A message is acknowledged when its destination
      * has returned. It can arrive several times, so use an {@link io.coordkit.outbox.Inbox}. Each destination gets up to 32
-     * messages at the same time.
+     * messages at the same time, and more while calls hang.
      *
      * @param destinations the destinations by the name that senders use
      */

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.CallLimit;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -29,36 +30,40 @@ import java.util.Map;
  * <p>All returned objects are thread-safe.
  */
 public final class GrpcParticipants {
-    static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    static final CallLimit DEFAULT_LIMIT = CallLimit.atLeast(Duration.ofSeconds(5));
 
     private GrpcParticipants() {}
 
     /**
-     * Returns an endpoint that calls participants through this channel. A call times out after 5 s. The caller closes
-     * the channel.
+     * Returns an endpoint that calls participants through this channel. A call may take as long as its coordinator
+     * waits, and at least 5 s. The caller closes the channel.
      *
      * @param access contains the secret that the service requires; {@link Access#open} if it requires none
      */
     public static BranchEndpoint endpoint(Channel channel, Access access) {
-        return endpoint(channel, access, CALL_TIMEOUT);
+        return endpoint(channel, access, DEFAULT_LIMIT);
     }
 
     /**
      * Returns an endpoint that calls participants through this channel. The caller closes the channel.
      *
      * @param access contains the secret that the service requires; {@link Access#open} if it requires none
-     * @param callTimeout how long a call may take; 10 ms to 10 minutes
+     * @param callTimeout how long a call may take, even if its coordinator would wait longer; 10 ms to 10 minutes
      */
     public static BranchEndpoint endpoint(Channel channel, Access access, Duration callTimeout) {
-        GeneratedCode.load();
-        return GrpcEndpoint.onGivenChannel(channel, access, checked(callTimeout), () -> {});
+        return endpoint(channel, access, checked(callTimeout));
     }
 
-    static Duration checked(Duration callTimeout) {
+    private static BranchEndpoint endpoint(Channel channel, Access access, CallLimit limit) {
+        GeneratedCode.load();
+        return GrpcEndpoint.onGivenChannel(channel, access, limit, () -> {});
+    }
+
+    static CallLimit checked(Duration callTimeout) {
         if (callTimeout.compareTo(Duration.ofMillis(10)) < 0 || callTimeout.compareTo(Duration.ofMinutes(10)) > 0) {
             throw new IllegalArgumentException("callTimeout must be between PT0.01S and PT10M, was " + callTimeout);
         }
-        return callTimeout;
+        return CallLimit.exactly(callTimeout);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.saga.spi.SagaEndpointProvider;
 import io.grpc.Channel;
@@ -22,14 +23,14 @@ public final class GrpcSagaEndpointProvider implements SagaEndpointProvider {
 
     @Override
     public SagaEndpoint openForSagas(URI uri, Settings settings, Duration callTimeout) {
-        return new GrpcSagaEndpoint(Link.open(uri, settings, callTimeout));
+        return new GrpcSagaEndpoint(Link.open(uri, settings, CallLimit.atLeast(callTimeout)));
     }
 
     @Override
     public Optional<SagaEndpoint> usingForSagas(Object client, Settings settings, Duration callTimeout) {
         return client instanceof Channel channel
-                ? Optional.of(
-                        new GrpcSagaEndpoint(Link.given(channel, GrpcEndpointProvider.access(settings), callTimeout)))
+                ? Optional.of(new GrpcSagaEndpoint(
+                        Link.given(channel, GrpcEndpointProvider.access(settings), CallLimit.atLeast(callTimeout))))
                 : Optional.empty();
     }
 }

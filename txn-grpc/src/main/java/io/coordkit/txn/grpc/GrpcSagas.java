@@ -22,14 +22,14 @@ public final class GrpcSagas {
     private GrpcSagas() {}
 
     /**
-     * Returns an endpoint that calls participants through this channel. A call times out after 5 s. The caller closes the
-     * channel.
+     * Returns an endpoint that calls participants through this channel. A call may take as long as its saga waits, and
+     * at least 5 s. The caller closes the channel.
      */
     public static SagaEndpoint endpoint(Channel channel, Access access) {
-        return endpoint(channel, access, GrpcParticipants.CALL_TIMEOUT);
+        return new GrpcSagaEndpoint(Link.given(channel, access, GrpcParticipants.DEFAULT_LIMIT));
     }
 
-    /** As {@link #endpoint(Channel, Access)}, with a timeout of 10 ms to 10 minutes. */
+    /** As {@link #endpoint(Channel, Access)}, with a fixed timeout of 10 ms to 10 minutes. */
     public static SagaEndpoint endpoint(Channel channel, Access access, Duration callTimeout) {
         return new GrpcSagaEndpoint(Link.given(channel, access, GrpcParticipants.checked(callTimeout)));
     }

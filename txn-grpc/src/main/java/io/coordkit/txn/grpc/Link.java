@@ -2,6 +2,7 @@ package io.coordkit.txn.grpc;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.txn.TxnException;
 import io.grpc.CallOptions;
@@ -12,7 +13,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -24,27 +24,27 @@ import org.jspecify.annotations.Nullable;
 final class Link {
     private final Channel channel;
     private final Reconnect reconnect;
-    private final Duration callTimeout;
+    private final CallLimit limit;
     /** Null if the channel belongs to the application. */
     private final @Nullable ManagedChannel own;
 
-    private Link(Channel channel, Access access, Duration callTimeout, @Nullable ManagedChannel own) {
+    private Link(Channel channel, Access access, CallLimit limit, @Nullable ManagedChannel own) {
         this.channel = SecretHeader.on(channel, access);
         this.reconnect = new Reconnect(channel, System::nanoTime);
-        this.callTimeout = callTimeout;
+        this.limit = limit;
         this.own = own;
     }
 
-    static Link given(Channel channel, Access access, Duration callTimeout) {
+    static Link given(Channel channel, Access access, CallLimit limit) {
         GeneratedCode.load();
-        return new Link(channel, access, callTimeout, null);
+        return new Link(channel, access, limit, null);
     }
 
-    static Link open(URI uri, Settings settings, Duration callTimeout) {
+    static Link open(URI uri, Settings settings, CallLimit limit) {
         Access access = GrpcEndpointProvider.access(settings);
         GeneratedCode.load();
         ManagedChannel channel = VersionConflict.explaining(() -> GrpcEndpointProvider.channel(uri, settings));
-        return new Link(channel, access, callTimeout, channel);
+        return new Link(channel, access, limit, channel);
     }
 
     /**
@@ -62,7 +62,8 @@ final class Link {
             Function<Throwable, Optional<R>> refusal,
             ClientInterceptor... headers) {
         reconnect.begin();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
+        CallOptions options =
+                CallOptions.DEFAULT.withDeadlineAfter(limit.ofThisCall().toNanos(), TimeUnit.NANOSECONDS);
         Channel traced = ClientInterceptors.intercept(channel, Traces.sending(trace));
         Channel withHeaders = ClientInterceptors.intercept(traced, headers);
         ListenableFuture<A> ack =

@@ -22,6 +22,7 @@ import java.util.function.Function;
  * answer on threads of their own. Thread-safe.
  */
 final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
+    private final Replies replies = new Replies("participant", "Its coordinator repeats the call");
     private final Map<String, BranchEndpoint> participants;
 
     ParticipantService(Map<String, BranchEndpoint> participants) {
@@ -85,9 +86,8 @@ final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
             answer.onError(Replies.malformed(e));
             return;
         }
-        Replies.send(
+        replies.send(
                 call,
-                Replies.Role.PARTICIPANT,
                 Traces.context(call.gid()).call(() -> ServedCalls.serve(() -> method.apply(endpoint, call))),
                 answer,
                 vote,

@@ -1,7 +1,7 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.BranchReply;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -19,21 +19,16 @@ import org.slf4j.LoggerFactory;
 final class Replies {
     private static final Logger log = LoggerFactory.getLogger(ParticipantService.class);
 
-    private Replies() {}
+    private final String noun;
+    private final ServerFailures failures;
 
-    /** What has got the call, for messages. */
-    enum Role {
-        PARTICIPANT("participant", "Its coordinator repeats the call"),
-        SAGA_PARTICIPANT("participant", "Its saga repeats the call"),
-        DESTINATION("destination", "Its sender repeats it");
-
-        private final String noun;
-        private final String repetition;
-
-        Role(String noun, String repetition) {
-            this.noun = noun;
-            this.repetition = repetition;
-        }
+    /**
+     * @param noun what gets the calls, for messages
+     * @param repetition the sentence that says who repeats a call
+     */
+    Replies(String noun, String repetition) {
+        this.noun = noun;
+        this.failures = new ServerFailures(log, repetition);
     }
 
     /**
@@ -42,9 +37,8 @@ final class Replies {
      * @param call names the call in the log
      * @param ack returns the message that is sent, unless the vote is a refusal
      */
-    static <R, A> void send(
+    <R, A> void send(
             Object call,
-            Role role,
             CompletionStage<R> stage,
             StreamObserver<A> answer,
             Function<R, BranchReply> vote,
@@ -58,13 +52,12 @@ final class Replies {
                 Throwable cause = failure instanceof CompletionException && failure.getCause() != null
                         ? failure.getCause()
                         : failure;
-                log.warn("{} failed. {}", call, role.repetition, cause);
+                failures.report(call, cause);
                 answer.onError(
-                        cause instanceof ParticipantBusyException
+                        ServerFailures.isBusy(cause)
                                 ? Refusals.busy()
                                 : Status.UNKNOWN
-                                        .withDescription(
-                                                "The " + role.noun + " failed; its service has logged the cause")
+                                        .withDescription("The " + noun + " failed; its service has logged the cause")
                                         .asException());
             } else if (vote.apply(reply) instanceof BranchReply.Refused refused) {
                 answer.onError(Refusals.toStatus(refused));

@@ -21,6 +21,7 @@ import java.util.function.Function;
 
 /** The gRPC service that passes each call of a saga to the participant that the call names. Thread-safe. */
 final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
+    private final Replies replies = new Replies("participant", "Its saga repeats the call");
     private final Map<String, SagaEndpoint> participants;
 
     SagaService(Map<String, ? extends SagaEndpoint> participants) {
@@ -98,6 +99,6 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
             return;
         }
         CompletionStage<TryReply> reply = Traces.context(sagaId).call(() -> method.apply(endpoint));
-        Replies.send(call, Replies.Role.SAGA_PARTICIPANT, reply, answer, TryReply::reply, ack);
+        replies.send(call, reply, answer, TryReply::reply, ack);
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.CallLimit;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.grpc.BindableService;
 import io.grpc.Grpc;
@@ -46,7 +47,7 @@ final class Loopback implements AutoCloseable {
 
     /** The client's endpoint. Closing it closes the server and what is behind it. */
     BranchEndpoint client(Runnable closeBehind) {
-        return GrpcEndpoint.onGivenChannel(channel, ACCESS, PATIENCE, () -> {
+        return GrpcEndpoint.onGivenChannel(channel, ACCESS, CallLimit.exactly(PATIENCE), () -> {
             close();
             closeBehind.run();
         });

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Provides the {@link HttpClient} of one endpoint: the application's client, or one that this class builds.
  *
  * <p>Idle connections can be lost without notice, for example if a firewall forgets them. Each of them would then make
- * one call time out. The JDK has no way to drop them, so this class replaces its own client as a whole. Thread-safe.
+ * one call fail. The JDK has no way to drop them, so this class replaces its own client as a whole. Thread-safe.
  */
 final class Clients {
     private static final int THREADS = 4;
@@ -63,11 +63,15 @@ final class Clients {
         return Optional.ofNullable(current.get());
     }
 
+    boolean isCurrent(HttpClient client) {
+        return client.equals(current.get());
+    }
+
     /** Lets later calls use new connections. Running calls can still be answered on the old ones. */
-    void replace(HttpClient silent) {
-        if (factory != null && silent.equals(current.get())) {
+    void replace(HttpClient old) {
+        if (factory != null && isCurrent(old)) {
             HttpClient next = factory.get();
-            shutDown(current.compareAndSet(silent, next) ? silent : next);
+            shutDown(current.compareAndSet(old, next) ? old : next);
         }
     }
 

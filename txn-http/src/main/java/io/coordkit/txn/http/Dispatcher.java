@@ -3,14 +3,15 @@ package io.coordkit.txn.http;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
-import io.coordkit.internal.Threads;
-import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.internal.ServedCalls;
+import io.coordkit.txn.internal.ServerFailures;
+import io.coordkit.txn.internal.ServerThreads;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TryReply;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -31,21 +30,17 @@ import org.slf4j.LoggerFactory;
  */
 final class Dispatcher {
     private static final Logger log = LoggerFactory.getLogger(TxnHandler.class);
-    static final int THREADS = 32;
-    static final int QUEUE = 1000;
 
     private final Map<String, BranchEndpoint> participants;
     private final Map<String, InquiryEndpoint> homes;
-    private final Executor callThreads;
-    /** Separate, so that a log that hangs does not delay the participants. */
-    private final Executor inquiryThreads;
+    private final ServerThreads callThreads = ServerThreads.forEndpoints("coordkit-http-call");
+    private final ServerThreads inquiryThreads = ServerThreads.forEndpoints("coordkit-http-inquiry");
+    private final ServerFailures failedCalls = new ServerFailures(log, "Its coordinator repeats the call");
+    private final ServerFailures failedInquiries = new ServerFailures(log, "The participant asks again");
 
     Dispatcher(Map<String, ? extends BranchEndpoint> participants, Map<String, ? extends InquiryEndpoint> homes) {
         this.participants = Map.copyOf(participants);
         this.homes = Map.copyOf(homes);
-        Threads threads = Threads.ofOpener();
-        this.callThreads = threads.pool("coordkit-http-call", THREADS, QUEUE);
-        this.inquiryThreads = threads.pool("coordkit-http-inquiry", THREADS, QUEUE);
     }
 
     CompletionStage<HttpAnswer> call(ReceivedRequest request, byte[] body) {
@@ -58,19 +53,21 @@ final class Dispatcher {
                 ? () -> endpoint.tryForResult(call)
                 : () -> endpoint.call(call).thenApply(TryReply::of);
         LogContext context = request.context(call.gid());
-        return run(() -> ServedCalls.serve(work), context, endpoint.mayBlock() ? callThreads : Runnable::run)
+        Supplier<CompletionStage<TryReply>> served = () -> context.call(() -> ServedCalls.serve(work));
+        Object kind = List.of(call.operation(), call.attempt() > 1);
+        return reply(endpoint.mayBlock() ? callThreads.call(call.participant(), kind, served) : here(served))
                 .thenApply(reply -> HttpAnswer.to(call, reply))
                 .exceptionally(failure -> context.call(() -> failed(call, cause(failure))));
     }
 
-    private static HttpAnswer failed(BranchCall call, Throwable cause) {
-        log.warn("{} failed. Its coordinator repeats the call", call, cause);
+    private HttpAnswer failed(BranchCall call, Throwable cause) {
+        failedCalls.report(call, cause);
         return unanswered("participant", cause, busy -> busy.about(call));
     }
 
     /** Returns the answer after a failure. Unless it is an error, {@code repeat} adds the headers of the request. */
     static HttpAnswer unanswered(String who, Throwable cause, UnaryOperator<HttpAnswer> repeat) {
-        return cause instanceof ParticipantBusyException || cause instanceof RejectedExecutionException
+        return ServerFailures.isBusy(cause)
                 ? repeat.apply(HttpAnswer.busy(who))
                 : HttpAnswer.error(500, "The " + who + " failed; its service has logged the cause");
     }
@@ -88,25 +85,27 @@ final class Dispatcher {
             return CompletableFuture.completedStage(HttpAnswer.error(
                     404, "transaction log '" + inquiry.origin().home() + "' is not served here, only " + names(homes)));
         }
-        return run(() -> home.ask(inquiry), request.context(inquiry.gid()), inquiryThreads)
+        LogContext context = request.context(inquiry.gid());
+        Supplier<CompletionStage<InquiryReply>> work = () -> context.call(() -> home.ask(inquiry));
+        return reply(inquiryThreads.call(inquiry.origin().home(), Wire.INQUIRE, work))
                 .thenApply(reply -> HttpAnswer.to(inquiry, reply))
                 .exceptionally(failure -> failed(inquiry, cause(failure)));
     }
 
-    private static HttpAnswer failed(Inquiry inquiry, Throwable cause) {
-        log.warn("Inquiry gid={} branch={} failed. The participant asks again", inquiry.gid(), inquiry.branch(), cause);
+    private HttpAnswer failed(Inquiry inquiry, Throwable cause) {
+        failedInquiries.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
         return HttpAnswer.error(500, Secrets.hide(LogText.brief(cause)));
     }
 
     /** Applications can write their own endpoints. If such an endpoint throws or returns null, the stage fails. */
-    static <T> CompletionStage<T> run(Supplier<CompletionStage<T>> work, LogContext context, Executor thread) {
-        try {
-            return CompletableFuture.supplyAsync(() -> context.call(work), thread)
-                    .thenCompose(stage -> stage)
-                    .thenApply(reply -> Objects.requireNonNull(reply, "The endpoint returned null instead of a reply"));
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedStage(e);
-        }
+    static <T> CompletionStage<T> reply(CompletionStage<CompletionStage<T>> called) {
+        return called.thenCompose(stage -> stage)
+                .thenApply(reply -> Objects.requireNonNull(reply, "The endpoint returned null instead of a reply"));
+    }
+
+    /** Calls an endpoint that never blocks. */
+    static <T> CompletionStage<T> here(Supplier<T> call) {
+        return CompletableFuture.supplyAsync(call, Runnable::run);
     }
 
     static Throwable cause(Throwable failure) {

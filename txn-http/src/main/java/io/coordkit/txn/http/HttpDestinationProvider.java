@@ -1,6 +1,7 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.net.URI;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class HttpDestinationProvider implements DestinationProvider {
 
     @Override
     public DestinationProvider.Remote open(URI uri, Settings settings, Duration callTimeout) {
-        return HttpEndpoints.destination(HttpEndpoints.sender(uri, settings, callTimeout));
+        return HttpEndpoints.destination(HttpEndpoints.sender(uri, settings, CallLimit.atLeast(callTimeout)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.coordkit.txn.http;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.Stages;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
@@ -20,8 +21,11 @@ import java.time.Duration;
  * operation of the request. If the connection is cut, the time is over, or a proxy answers by itself, the stage fails, and the request
  * is repeated later. Redirects are not followed. An answer may have at most 1 MiB.
  *
- * <p>Connections can be lost without notice. So if a request times out, and no other one was answered in the meantime,
- * the next request uses a new connection. This does not hold for a client of the application.
+ * <p>Unless an endpoint is given a timeout, a call may take as long as its coordinator, saga or outbox waits, and at
+ * least 5 s. After an answer with {@code Retry-After}, the same request is not sent for that time, up to a minute.
+ *
+ * <p>Connections can be lost without notice. So new connections are used if a request breaks twice, or if it times out
+ * while no other one is answered. This does not hold for a client of the application.
  *
  * <p>Methods with {@link Settings} read these keys:
  *
@@ -43,7 +47,7 @@ public final class HttpEndpoints {
 
     private HttpEndpoints() {}
 
-    /** Returns an endpoint that calls the participants at a URL. A call times out after 5 s. */
+    /** Returns an endpoint that calls the participants at a URL. */
     public static BranchEndpoint participant(URI url, HttpAccess access) {
         return new RemoteParticipant(sender(url, access));
     }
@@ -52,14 +56,14 @@ public final class HttpEndpoints {
      * Returns an endpoint that calls the participants at a URL through a client of the application.
      *
      * @param client must not follow redirects. With a secret, it must not have an authenticator
-     * @param callTimeout how long a call may take; 10 ms to 10 minutes
+     * @param callTimeout how long a call may take, even if its caller would wait longer; 10 ms to 10 minutes
      * @throws IllegalArgumentException if the client or the timeout is not allowed
      */
     public static BranchEndpoint participant(URI url, HttpAccess access, HttpClient client, Duration callTimeout) {
         return new RemoteParticipant(sender(url, access, client, callTimeout));
     }
 
-    /** Returns an endpoint that calls the participants of sagas at a URL. A call times out after 5 s. */
+    /** Returns an endpoint that calls the participants of sagas at a URL. */
     public static SagaEndpoint sagaParticipant(URI url, HttpAccess access) {
         return new RemoteSagaParticipant(sender(url, access));
     }
@@ -69,7 +73,7 @@ public final class HttpEndpoints {
         return new RemoteSagaParticipant(sender(url, access, client, callTimeout));
     }
 
-    /** Returns a destination that delivers messages to a URL. A delivery times out after 5 s. */
+    /** Returns a destination that delivers messages to a URL. */
     public static DestinationProvider.Remote destination(URI url, HttpAccess access) {
         return destination(sender(url, access));
     }
@@ -98,7 +102,8 @@ public final class HttpEndpoints {
      * @throws IllegalArgumentException if the client is not allowed
      */
     public static InquiryEndpoint inquiries(URI url, HttpAccess access, HttpClient client) {
-        return new RemoteLog(new Sender(checked(url), Clients.given(client, access), access, TIMEOUT));
+        return new RemoteLog(
+                new Sender(checked(url), Clients.given(client, access), access, CallLimit.exactly(TIMEOUT)));
     }
 
     /** Returns an endpoint that asks for outcomes as the settings say. An inquiry times out after 5 s. */
@@ -107,20 +112,24 @@ public final class HttpEndpoints {
     }
 
     private static Sender sender(URI url, HttpAccess access) {
-        return new Sender(checked(url), Clients.own(null, TIMEOUT), access, TIMEOUT);
+        return new Sender(checked(url), Clients.own(null, TIMEOUT), access, CallLimit.atLeast(TIMEOUT));
     }
 
     private static Sender sender(URI url, HttpAccess access, HttpClient client, Duration callTimeout) {
         if (callTimeout.compareTo(SHORTEST_CALL) < 0 || callTimeout.compareTo(Wire.LONGEST_CALL) > 0) {
             throw new IllegalArgumentException("callTimeout must be between PT0.01S and PT10M, was " + callTimeout);
         }
-        return new Sender(checked(url), Clients.given(client, access), access, callTimeout);
+        return new Sender(checked(url), Clients.given(client, access), access, CallLimit.exactly(callTimeout));
     }
 
     static Sender sender(URI url, Settings settings, Duration timeout) {
+        return sender(url, settings, CallLimit.exactly(timeout));
+    }
+
+    static Sender sender(URI url, Settings settings, CallLimit limit) {
         checked(url);
         HttpAccess access = EndpointSettings.access(settings);
-        return new Sender(url, EndpointSettings.clients(url, settings, access, timeout), access, timeout);
+        return new Sender(url, EndpointSettings.clients(url, settings, access, limit.own()), access, limit);
     }
 
     /** The messages leave the URL out, because it may contain a secret. */

@@ -1,6 +1,7 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.config.Settings;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.saga.spi.SagaEndpointProvider;
 import java.net.URI;
@@ -21,7 +22,7 @@ public final class HttpSagaEndpointProvider implements SagaEndpointProvider {
 
     @Override
     public SagaEndpoint openForSagas(URI uri, Settings settings, Duration callTimeout) {
-        return new RemoteSagaParticipant(HttpEndpoints.sender(uri, settings, callTimeout));
+        return new RemoteSagaParticipant(HttpEndpoints.sender(uri, settings, CallLimit.atLeast(callTimeout)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.coordkit.txn.http;
 import io.coordkit.internal.LogContext;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.ServedDestinations;
+import io.coordkit.txn.internal.ServerFailures;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ final class MessageDispatcher {
     private static final Logger log = LoggerFactory.getLogger(TxnHandler.class);
 
     private final ServedDestinations destinations;
+    private final ServerFailures failures = new ServerFailures(log, "Its sender repeats it");
 
     MessageDispatcher(Map<String, ? extends Destination> destinations) {
         this.destinations = new ServedDestinations(destinations);
@@ -35,7 +37,7 @@ final class MessageDispatcher {
                 .thenApply(delivered -> repeat.apply(HttpAnswer.done()))
                 .exceptionally(failure -> {
                     Throwable cause = Dispatcher.cause(failure);
-                    context.run(() -> log.warn("{} failed. Its sender repeats it", message, cause));
+                    context.run(() -> failures.report(message, cause));
                     return Dispatcher.unanswered("destination", cause, repeat);
                 });
     }

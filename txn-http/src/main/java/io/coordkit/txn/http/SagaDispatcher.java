@@ -1,16 +1,17 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.internal.LogContext;
-import io.coordkit.internal.Threads;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.txn.internal.ServerFailures;
+import io.coordkit.txn.internal.ServerThreads;
 import io.coordkit.txn.spi.TryReply;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +21,8 @@ final class SagaDispatcher {
     private static final Logger log = LoggerFactory.getLogger(TxnHandler.class);
 
     private final Map<String, SagaEndpoint> participants;
-    private final Executor threads =
-            Threads.ofOpener().pool("coordkit-http-saga", Dispatcher.THREADS, Dispatcher.QUEUE);
+    private final ServerThreads threads = ServerThreads.forEndpoints("coordkit-http-saga");
+    private final ServerFailures failures = new ServerFailures(log, "Its saga repeats the call");
 
     SagaDispatcher(Map<String, ? extends SagaEndpoint> participants) {
         this.participants = Map.copyOf(participants);
@@ -33,6 +34,7 @@ final class SagaDispatcher {
         return serve(
                 call,
                 call.participant(),
+                List.of(operation, call.sagaName(), call.step()),
                 request.context(call.sagaId()),
                 operation.equals(Wire.ACT)
                         ? endpoint -> endpoint.act(call)
@@ -48,6 +50,7 @@ final class SagaDispatcher {
         return serve(
                 "Forgetting " + runs.size() + " runs at participant '" + participant + "'",
                 participant,
+                Wire.FORGET,
                 request.context(""),
                 endpoint -> endpoint.forget(participant, runs).thenApply(TryReply::of),
                 answer -> answer.with(Wire.OPERATION, Wire.FORGET));
@@ -56,16 +59,21 @@ final class SagaDispatcher {
     private CompletionStage<HttpAnswer> serve(
             Object call,
             String participant,
+            Object kind,
             LogContext context,
             Function<SagaEndpoint, CompletionStage<TryReply>> method,
             UnaryOperator<HttpAnswer> repeat) {
         SagaEndpoint endpoint = participants.get(participant);
-        CompletionStage<TryReply> reply = endpoint == null
-                ? CompletableFuture.completedStage(Dispatcher.unknown(participant, participants))
-                : Dispatcher.run(() -> method.apply(endpoint), context, endpoint.mayBlock() ? threads : Runnable::run);
+        if (endpoint == null) {
+            return CompletableFuture.completedStage(
+                    repeat.apply(HttpAnswer.vote(Dispatcher.unknown(participant, participants))));
+        }
+        Supplier<CompletionStage<TryReply>> work = () -> context.call(() -> method.apply(endpoint));
+        CompletionStage<TryReply> reply =
+                Dispatcher.reply(endpoint.mayBlock() ? threads.call(participant, kind, work) : Dispatcher.here(work));
         return reply.thenApply(HttpAnswer::vote).thenApply(repeat).exceptionally(failure -> {
             Throwable cause = Dispatcher.cause(failure);
-            context.run(() -> log.warn("{} failed. Its saga repeats the call", call, cause));
+            context.run(() -> failures.report(call, cause));
             return Dispatcher.unanswered("participant", cause, repeat);
         });
     }

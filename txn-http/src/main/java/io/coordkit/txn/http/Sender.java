@@ -1,9 +1,12 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.internal.Alarms;
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.Throttle;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -30,7 +33,8 @@ import javax.net.ssl.SSLHandshakeException;
  * Sends requests to one URL, and limits the time until the last byte of each answer. Thread-safe.
  *
  * <p>A server may close an idle connection while a request is on its way. All requests of the protocol can be repeated,
- * so a request whose connection breaks is sent once more at once. The JDK does that only for GET.
+ * so a request whose connection breaks is sent once more at once. The JDK does that only for GET. If it breaks
+ * again, a gateway may have forgotten all idle connections, so the last attempt uses a new client.
  */
 final class Sender {
     /** If a call is given up after this time, and no other call was answered, the connections may be lost. */
@@ -39,18 +43,23 @@ final class Sender {
     private final URI uri;
     private final Clients clients;
     private final SharedSecrets secrets;
-    private final Duration timeout;
+    private final CallLimit limit;
     private final Alarms alarms = new Alarms(Threads.ofOpener());
     private final LongSupplier ticker = System::nanoTime;
+    private final RetryAfter retryAfter = new RetryAfter(alarms);
+
+    /** Before Java 21, a replaced client keeps its thread until it is collected. */
+    private final Throttle replacements = new Throttle(Duration.ofSeconds(1), ticker);
+
     private final AtomicLong answers = new AtomicLong();
     private final AtomicLong answersAtReplacement = new AtomicLong();
     private final Set<CompletableFuture<?>> running = ConcurrentHashMap.newKeySet();
 
-    Sender(URI uri, Clients clients, HttpAccess access, Duration timeout) {
+    Sender(URI uri, Clients clients, HttpAccess access, CallLimit limit) {
         this.uri = uri;
         this.clients = clients;
         this.secrets = access.secrets();
-        this.timeout = timeout;
+        this.limit = limit;
     }
 
     /** A client of the application may block, for example with an executor that runs tasks on the calling thread. */
@@ -64,6 +73,12 @@ final class Sender {
         HttpClient client = clients.current().orElse(null);
         if (client == null) {
             return CompletableFuture.failedFuture(closed());
+        }
+        Duration timeout = limit.ofThisCall();
+        Duration wait = retryAfter.left(request);
+        if (wait.toNanos() > timeout.toNanos() / 2) {
+            return CompletableFuture.failedFuture(new ParticipantBusyException(
+                    "The server at " + uri + " is busy. Its Retry-After ends in " + wait.toMillis() + " ms", null));
         }
         CompletableFuture<ReceivedAnswer> answer = new CompletableFuture<>();
         long start = ticker.getAsLong();
@@ -84,7 +99,11 @@ final class Sender {
                 replaceIfSilent(client, answersBefore);
             }
         });
-        exchange(client, request, answer, true);
+        if (wait.isZero()) {
+            exchange(request, answer, 1);
+        } else {
+            var unusedAlarm = alarms.after(wait, () -> exchange(request, answer, 1));
+        }
         return answer;
     }
 
@@ -95,8 +114,21 @@ final class Sender {
         }
     }
 
-    private void exchange(
-            HttpClient client, Message request, CompletableFuture<ReceivedAnswer> answer, boolean mayRepeat) {
+    /** Returns whether there is a newer client. Requests that break together all wait for the same one. */
+    private synchronized boolean replaceBroken(HttpClient client) {
+        if (clients.isCurrent(client) && answersAtReplacement.get() != answers.get() && replacements.tryPass()) {
+            answersAtReplacement.set(answers.get());
+            clients.replace(client);
+        }
+        return !clients.isCurrent(client);
+    }
+
+    private void exchange(Message request, CompletableFuture<ReceivedAnswer> answer, int attempt) {
+        HttpClient client = clients.current().orElse(null);
+        if (client == null || answer.isDone()) {
+            answer.completeExceptionally(closed());
+            return;
+        }
         CompletableFuture<?> exchange = client.sendAsync(toHttp(request), head -> receive(request, head, answer));
         var unused = exchange.whenComplete((response, failure) -> {
             if (failure == null || answer.isDone()) {
@@ -104,8 +136,8 @@ final class Sender {
             }
             Throwable cause = Objects.requireNonNullElse(
                     failure instanceof CompletionException ? failure.getCause() : null, failure);
-            if (mayRepeat && isBrokenConnection(cause)) {
-                exchange(client, request, answer, false);
+            if (isBrokenConnection(cause) && (attempt == 1 || (attempt == 2 && replaceBroken(client)))) {
+                exchange(request, answer, attempt + 1);
             } else {
                 answer.completeExceptionally(cause instanceof TxnException ? cause : noAnswer(cause));
             }
@@ -128,8 +160,9 @@ final class Sender {
         var unused = body.getBody().whenComplete((bytes, failure) -> {
             if (failure == null) {
                 answers.incrementAndGet(); // first, because the caller may send its next request at once
-                answer.complete(
-                        new ReceivedAnswer(uri, secrets, request, head.statusCode(), new Message(headers, bytes)));
+                Message received = new Message(headers, bytes);
+                retryAfter.note(request, head.statusCode(), received);
+                answer.complete(new ReceivedAnswer(uri, secrets, request, head.statusCode(), received));
             } else if (failure instanceof TxnException) {
                 answer.completeExceptionally(failure);
             }

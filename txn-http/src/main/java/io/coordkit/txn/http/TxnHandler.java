@@ -95,7 +95,7 @@ public final class TxnHandler {
     /**
      * Returns a copy of this handler with these destinations of messages, in place of earlier ones. A message is
      * acknowledged when its destination has returned. It can arrive several times, so use an
-     * {@link io.coordkit.outbox.Inbox}. Each destination gets up to 32 messages at the same time.
+     * {@link io.coordkit.outbox.Inbox}. Each destination gets up to 32 messages at once, and more while calls hang.
      *
      * @param destinations the destinations by the name that senders use
      */

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link TxnHandler} on the JDK's own HTTP server, for applications that have no other one. It answers at every
  * path, and keeps the JVM alive until it is closed. A client has 30 s to send its request.
  *
- * <p>This class sets two system properties, unless they are set already. Without {@code sun.net.httpserver.nodelay}, each
- * answer with a body is delayed by some 40 ms. Without {@code sun.net.httpserver.maxRspTime}, the server never forgets a
- * connection whose client left before the answer. They apply to all such servers of the JVM, and the JDK reads them only
- * once. If the application starts another such server earlier, set them on the command line; see docs/http.md.
+ * <p>This class sets the system properties {@code nodelay}, {@code maxRspTime} and {@code maxIdleConnections} below
+ * {@code sun.net.httpserver}, unless they are set already. They apply to all such servers of the JVM, and the JDK reads
+ * them only once. If the application starts another such server earlier, set them on the command line. docs/http.md has
+ * their values and reasons.
  *
  * <p>Thread-safe.
  */
@@ -82,7 +82,7 @@ public final class TxnServer implements AutoCloseable {
 
     /**
      * Returns the handler in the form for {@link HttpServer#createContext(String, HttpHandler)}, for a server of the
-     * application. Give that server an executor, and set the two system properties yourself.
+     * application. Give that server an executor, and set the three system properties yourself.
      */
     public static HttpHandler adapter(TxnHandler handler) {
         return new JdkAdapter(handler, new TransferThreads(TRANSFER_LIMIT));

@@ -10,10 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
+import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Calls recover from connections that a server has closed, or that a firewall has forgotten. */
@@ -83,5 +89,69 @@ class ConnectionsTest {
             assertThat(failure(running)).hasMessageContaining("is closed");
             assertThat(failure(client.call(TRY))).hasMessageContaining("is closed");
         }
+    }
+
+    @Test
+    void ifAGatewayResetsAllIdleConnections_theCallSucceedsOnANewOne() throws Exception {
+        CountDownLatch all = new CountDownLatch(10);
+        try (RawServer server = new RawServer((request, connection) -> {
+                    if (!used.add(connection)) {
+                        connection.setSoLinger(true, 0);
+                        connection.close();
+                    }
+                    all.countDown();
+                    all.await();
+                    RawHttp.write(connection, ANSWER);
+                });
+                BranchEndpoint client = participant(server.url())) {
+            for (var each : Stream.generate(() -> client.call(TRY)).limit(10).toList()) {
+                get(each);
+            }
+
+            assertThat(get(client.call(TRY))).isEqualTo(DONE);
+        }
+    }
+
+    @Test
+    void aRepeat_waitsForRetryAfter() throws Exception {
+        for (String value : List.of("1", "Fri, 15 Jan 2021 08:00:01 GMT\ndate: Fri, 15 Jan 2021 08:00:00 GMT")) {
+            try (RawServer server = busyOnce(value);
+                    BranchEndpoint client = participant(server.url())) {
+                long began = System.nanoTime();
+                assertThat(failure(client.call(TRY))).hasMessageContaining("429");
+                assertThat(get(client.call(TRY))).isEqualTo(DONE);
+                assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    @Test
+    void aLongRetryAfter_failsTheRepeatAsBusy_andDelaysNoOtherRequest() throws Exception {
+        try (RawServer server = busyOnce("999999999999999999");
+                BranchEndpoint client =
+                        new HttpEndpointProvider().open(server.url(), Calls.settings(Map.of()), PATIENCE)) {
+            var cancel = Calls.call(Operation.CANCEL, "");
+            assertThat(failure(client.call(cancel))).hasMessageContaining("429");
+            assertThat(failure(client.call(cancel))).isInstanceOf(ParticipantBusyException.class);
+            assertThat(get(client.call(TRY))).isEqualTo(DONE);
+        }
+    }
+
+    @Test
+    void aMalformedRetryAfter_isIgnored() throws Exception {
+        for (String value : List.of("soon", "-5")) {
+            try (RawServer server = busyOnce(value);
+                    BranchEndpoint client = participant(server.url())) {
+                assertThat(failure(client.call(TRY))).hasMessageContaining("429");
+                assertThat(get(client.call(TRY))).isEqualTo(DONE);
+            }
+        }
+    }
+
+    private static RawServer busyOnce(String retryAfter) throws IOException {
+        AtomicInteger requests = new AtomicInteger();
+        String busy = RawHttp.message("HTTP/1.1 429 Too Many Requests\nretry-after: " + retryAfter, "");
+        return new RawServer(
+                (request, connection) -> RawHttp.write(connection, requests.getAndIncrement() == 0 ? busy : ANSWER));
     }
 }

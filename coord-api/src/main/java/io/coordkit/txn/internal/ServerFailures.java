@@ -1,0 +1,41 @@
+package io.coordkit.txn.internal;
+
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.Throttle;
+import io.coordkit.txn.ParticipantBusyException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+
+/** Logs the calls that have failed at a server. An overload gets one line in 10 s, and no stack trace. Thread-safe. */
+public final class ServerFailures {
+    private final Logger log;
+    private final String repetition;
+    private final Throttle warnings = Throttle.forWarnings();
+    private final AtomicLong suppressed = new AtomicLong();
+
+    /** @param repetition the sentence that says who repeats a call */
+    public ServerFailures(Logger log, String repetition) {
+        this.log = log;
+        this.repetition = repetition;
+    }
+
+    public static boolean isBusy(Throwable cause) {
+        return cause instanceof ParticipantBusyException || cause instanceof RejectedExecutionException;
+    }
+
+    public void report(Object call, Throwable cause) {
+        if (!isBusy(cause)) {
+            log.warn("{} failed. {}", call, repetition, cause);
+        } else if (warnings.tryPass()) {
+            log.warn(
+                    "{} was turned away as busy, and {} more calls since the last warning: {}. {}",
+                    call,
+                    suppressed.getAndSet(0),
+                    LogText.brief(cause),
+                    repetition);
+        } else {
+            suppressed.incrementAndGet();
+        }
+    }
+}

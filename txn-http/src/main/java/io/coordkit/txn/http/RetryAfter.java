@@ -1,0 +1,68 @@
+package io.coordkit.txn.http;
+
+import io.coordkit.internal.Alarms;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Remembers the requests whose answer had the header {@code Retry-After} (RFC 9110, section 10.2.3). Only their repeats
+ * wait, so an answer to one request never delays the others. Thread-safe.
+ */
+final class RetryAfter {
+    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final int MOST_REQUESTS = 10_000;
+
+    private final Alarms alarms;
+    private final Map<List<String>, Long> ends = new ConcurrentHashMap<>();
+
+    RetryAfter(Alarms alarms) {
+        this.alarms = alarms;
+    }
+
+    void note(Message request, int status, Message answer) {
+        if ((status != 429 && status != 503) || ends.size() >= MOST_REQUESTS) {
+            return;
+        }
+        Duration wait = Collections.min(List.of(requested(answer), LONGEST));
+        if (wait.compareTo(Duration.ZERO) > 0) {
+            List<String> key = key(request);
+            long end = alarms.nanoTime() + wait.toNanos();
+            ends.put(key, end);
+            var unused = alarms.after(wait, () -> ends.remove(key, end));
+        }
+    }
+
+    /** Returns how long the request must still wait. */
+    Duration left(Message request) {
+        Long end = ends.isEmpty() ? null : ends.get(key(request));
+        return end == null ? Duration.ZERO : Duration.ofNanos(Math.max(0, end - alarms.nanoTime()));
+    }
+
+    private static List<String> key(Message request) {
+        return Wire.REPEATED.stream().map(request::header).toList();
+    }
+
+    /** A date is compared with the server's own clock, if the answer tells its time. */
+    private static Duration requested(Message answer) {
+        String value = answer.header("retry-after");
+        if (value.matches("[0-9]{0,18}")) {
+            return Duration.ofSeconds(Long.parseLong("0" + value));
+        }
+        try {
+            String now = answer.header("date");
+            return Duration.between(now.isEmpty() ? Instant.now() : date(now), date(value));
+        } catch (DateTimeParseException e) {
+            return Duration.ZERO;
+        }
+    }
+
+    private static Instant date(String text) {
+        return DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from);
+    }
+}
