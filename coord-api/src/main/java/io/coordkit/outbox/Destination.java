@@ -9,7 +9,8 @@ public interface Destination {
 
     /**
      * Delivers a message. Return only when the message is safe, because the outbox then deletes it. The thread is
-     * interrupted if the call exceeds its time limit.
+     * interrupted if the call exceeds its time limit. The message is then repeated with more time, even if the call
+     * returns normally.
      *
      * @throws Exception to have the message repeated later. Until then, the later messages of its key wait
      */

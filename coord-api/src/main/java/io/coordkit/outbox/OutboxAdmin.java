@@ -101,7 +101,10 @@ public interface OutboxAdmin {
         /** Whether a process has claimed the message, and its lease has not expired. */
         boolean isBeingDelivered();
 
-        /** The earliest time of the next attempt. During a delivery, this is the end of the lease. */
+        /**
+         * The earliest time of the next attempt. During a delivery, this is the end of the lease. It is in the year
+         * 9999 if the message seems to kill its process, and waits for an operator.
+         */
         Instant nextAttempt();
     }
 

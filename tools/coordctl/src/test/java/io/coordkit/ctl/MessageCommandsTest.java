@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -93,6 +94,11 @@ class MessageCommandsTest {
                     .has("warning", "coordkit_outbox", "coordctl message backlog")
                     .has("warning", "coordkit_saga", "coordctl saga ls --state attention")
                     .hasNo("problem", "unchecked");
+
+            assertThat(section.backlog().needingAttention(1).toString()).contains("Check that a process delivers");
+            shop.kit.outbox().deliverTo("b", message -> shop.done.add(message.id()));
+            TxnShop.await("the deliveries", () -> shop.done.contains(sent.get(5)));
+            assertThat(shop.done).containsSubsequence(sent.subList(4, 6));
         }
     }
 
@@ -104,5 +110,59 @@ class MessageCommandsTest {
                         .expect(Exit.UNREACHABLE)
                         .err())
                 .doesNotContain("s3cret");
+    }
+
+    @Test
+    void messagesThatKillTheirProcess_areEndedByThePrintedCommands() throws Exception {
+        String url = TxnShop.Store.POSTGRESQL.create();
+        try (SagaShop shop = new SagaShop(url)) {
+            String repaired = shop.send("print", "a", "text");
+            String hopeless = shop.send("print", "b", "text");
+            long claimAfterFourDeaths = 0x0dead04L << 36;
+            TxnShop.execute(url, "UPDATE coordkit_outbox SET due_ms = 1, claim = " + claimAfterFourDeaths);
+            String behind = shop.send("print", "b", "text");
+            shop.kit.outbox().deliverTo("print", message -> shop.done.add(message.id()));
+            TxnShop.await(
+                    "attention",
+                    () -> shop.kit.outbox().admin().blocked("print", "", 2).size() == 2);
+            assertThat(ids(shop, "--state=attention")).containsExactly(repaired, hopeless);
+            assertThat(shop.ctl("message", "show", repaired).out())
+                    .contains("5 processes have died")
+                    .doesNotContain("next attempt", "by itself");
+
+            followAdvice(shop, repaired, "message retry " + repaired).expect(Exit.DONE);
+            followAdvice(shop, hopeless, "message skip " + hopeless + " --reason TEXT")
+                    .expect(Exit.DONE);
+
+            TxnShop.await("the deliveries", () -> shop.done.size() >= 2);
+            assertThat(shop.done).containsExactlyInAnyOrder(repaired, behind);
+        }
+    }
+
+    @Test
+    void messageThatAlwaysHangs_isSkippedByThePrintedCommand() throws Exception {
+        try (SagaShop shop =
+                new SagaShop(TxnShop.Store.POSTGRESQL.create(), Map.of("coordkit.outbox.call-timeout", "PT1S"))) {
+            String hanging = shop.send("print", "a", "text");
+            String behind = shop.send("print", "a", "text");
+            shop.kit.outbox().deliverTo("print", message -> {
+                new CountDownLatch(message.id().equals(hanging) ? 1 : 0).await();
+                shop.done.add(message.id());
+            });
+            TxnShop.await(
+                    "attention",
+                    () -> !shop.kit.outbox().admin().blocked("print", "", 1).isEmpty());
+            assertThat(shop.ctl("message", "show", hanging).out()).contains("No answer within PT1S");
+
+            followAdvice(shop, hanging, "message skip " + hanging + " --reason TEXT")
+                    .expect(Exit.DONE);
+
+            TxnShop.await("the next message", () -> shop.done.equals(List.of(behind)));
+        }
+    }
+
+    private static Ctl followAdvice(SagaShop shop, String id, String command) {
+        assertThat(shop.ctl("message", "show", id).out()).contains("coordctl " + command);
+        return shop.ctl(command.split(" ", 0));
     }
 }

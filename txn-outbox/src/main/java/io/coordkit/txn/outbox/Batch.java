@@ -41,6 +41,10 @@ final class Batch {
         return messages.get(0).key();
     }
 
+    Attempt attempt() {
+        return messages.get(0).attempt();
+    }
+
     /** Returns the message that this thread must deliver now. Null if the batch has ended. */
     synchronized @Nullable Stored begin(long now, Duration lease) {
         hasEnded |= isLast
@@ -74,20 +78,28 @@ final class Batch {
         return abort(failure);
     }
 
-    /** Ends the batch if its call began before that time, and returns the message of this call. */
-    synchronized Optional<Stored> abortCallBefore(long time, String failure) {
-        return caller != null && callBegan - time < 0 && abort(failure)
+    /** Ends the batch if its call has exceeded its time limit, and returns the message of this call. */
+    synchronized Optional<Stored> abortLateCall(long now, TimeLimits limits) {
+        return isLate(now, limits) && abort(TimeLimits.error(limit(limits)))
                 ? Optional.of(messages.get(delivered))
                 : Optional.empty();
     }
 
-    /** Returns the message of a call that began before that time and still runs, but only once. */
-    synchronized Optional<Stored> reportCallBefore(long time) {
-        if (isReported || caller == null || callBegan - time >= 0) {
+    /** Returns the message of a call that was late at that time and still runs, but only once. */
+    synchronized Optional<Stored> reportLateCall(long time, TimeLimits limits) {
+        if (isReported || !isLate(time, limits)) {
             return Optional.empty();
         }
         isReported = true;
         return Optional.of(messages.get(delivered));
+    }
+
+    private boolean isLate(long time, TimeLimits limits) {
+        return caller != null && time - callBegan >= limit(limits).toNanos();
+    }
+
+    private Duration limit(TimeLimits limits) {
+        return limits.after(messages.get(delivered).lastError());
     }
 
     /** Ends the batch and interrupts its call. Returns false if it has ended before. */

@@ -1,42 +1,42 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
-import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Calls one destination, on threads that no other destination uses. Thread-safe. */
 final class Calls {
-    private static final int MOST_ERROR_CHARACTERS = 300;
-    private static final int MOST_CAUSES = 20;
-    private static final long BETWEEN_WARNINGS = Duration.ofSeconds(10).toNanos();
-    private static final Logger log = LoggerFactory.getLogger(Calls.class);
+    final ShareLimit concurrency;
 
     private final String name;
     private final Destination destination;
     private final SenderParts parts;
-    private final ThreadPoolExecutor pool;
-    private final AtomicLong lastWarning = new AtomicLong(System.nanoTime() - BETWEEN_WARNINGS);
+    private final Reports reports;
+    private final SharedPool pool;
+    private final Map<Attempt, AtomicInteger> tasks = new ConcurrentHashMap<>();
 
     Calls(String name, Destination destination, SenderParts parts) {
         this.name = name;
         this.destination = destination;
         this.parts = parts;
-        this.pool = parts.threads().chores("coordkit-outbox-" + name + "-call", parts.concurrency());
+        this.reports = new Reports(name, parts);
+        this.concurrency = parts.concurrency().apply(destination);
+        this.pool = new SharedPool(parts.threads(), "coordkit-outbox-" + name + "-call", concurrency);
     }
 
     /** Delivers the batch on another thread, and then runs the action. */
     void start(Batch batch, Runnable afterwards) {
-        pool.execute(() -> {
+        tasks(batch.attempt()).incrementAndGet();
+        pool.execute(batch.attempt(), () -> {
             try {
                 parts.gate()
                         .tryEnter()
@@ -46,9 +46,24 @@ final class Calls {
                         }));
             } finally {
                 batch.end(null);
+                tasks(batch.attempt()).decrementAndGet();
                 afterwards.run();
             }
         });
+    }
+
+    /** The number of batches that have a thread or wait for one, even if they have ended. */
+    int unfinished(Attempt kind) {
+        return tasks(kind).get();
+    }
+
+    /** The number of batches that wait for a thread, even if they have ended. */
+    int waiting(Attempt kind) {
+        return pool.waiting(kind);
+    }
+
+    private AtomicInteger tasks(Attempt kind) {
+        return tasks.computeIfAbsent(kind, any -> new AtomicInteger());
     }
 
     private void deliver(Batch batch) {
@@ -77,21 +92,21 @@ final class Calls {
             Message message = Message.of(stored.id(), name, stored.key().text().orElse(null), body)
                     .withAttempt(stored.failures() + 1)
                     .withTraceparent(stored.traceparent());
-            parts.framework().call(name, () -> {
-                destination.deliver(message);
-                WorkGate.requireNotExpired();
-                return true;
-            });
+            Duration limit = parts.timeLimits().after(stored.lastError());
+            parts.framework()
+                    .call(
+                            name,
+                            () -> CallLimit.announce(limit, () -> {
+                                destination.deliver(message);
+                                WorkGate.requireNotExpired();
+                                return true;
+                            }));
         } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
             if (parts.gate().hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
                 batch.end(null);
                 return;
             }
-            Throwable failure = LogText.printable(e);
-            String error = describe(failure);
-            if (batch.end(error)) {
-                failed(stored, error, failure);
-            }
+            fail(batch, stored, LogText.printable(e), Duration.ofNanos(System.nanoTime() - began));
             return;
         }
         if (batch.succeeded()) {
@@ -102,59 +117,46 @@ final class Calls {
             parts.observer()
                     .on(new Events.MessageDelivered(
                             name, stored.id(), stored.failures() + 1, Duration.ofNanos(now - began), sinceSent));
+        } else if (batch.error().isPresent()) {
+            reports.returnedLate(stored, Duration.ofNanos(System.nanoTime() - began));
         }
     }
 
-    private static String describe(Throwable failure) {
-        Throwable root = failure;
-        for (int depth = 0; depth < MOST_CAUSES && root.getCause() != null; depth++) {
-            root = root.getCause();
+    /** A transport has the same time limit, and may notice its end before the sender does. */
+    private void fail(Batch batch, Stored stored, Throwable failure, Duration took) {
+        Duration limit = parts.timeLimits().after(stored.lastError());
+        boolean isLate = took.compareTo(limit) >= 0;
+        String error = isLate ? TimeLimits.error(limit) : Reports.describe(failure);
+        if (!batch.end(error)) {
+            return;
         }
-        String outer = failure.toString();
-        String text = LogText.brief(Secrets.hide(outer.contains(root.toString()) ? outer : outer + "; cause: " + root));
-        return text.substring(0, Math.min(text.length(), MOST_ERROR_CHARACTERS));
+        if (isLate) {
+            reports.timedOut(stored, error);
+        } else {
+            reports.failed(stored, error, failure);
+        }
     }
 
     /** Ends the batch if its call has exceeded the time limit. */
     void limit(Batch batch, long now) {
-        String error = "No answer within " + parts.callTimeout();
-        batch.abortCallBefore(now - parts.callTimeout().toNanos(), error)
-                .ifPresent(stored -> failed(stored, error, null));
+        batch.abortLateCall(now, parts.timeLimits())
+                .ifPresent(stored -> reports.timedOut(stored, batch.error().orElseThrow()));
     }
 
     /** Warns if the call of an aborted batch still runs a second after its time limit. */
     void reportStuck(Batch batch, long now) {
-        batch.reportCallBefore(now - parts.callTimeout().plusSeconds(1).toNanos())
-                .ifPresent(stored -> log.warn(
-                        "The call for message {} to '{}' ignores its interrupt. Until it returns, this process delivers"
-                                + " nothing for its key, and lacks one of the destination's {} threads. Give the"
-                                + " destination's own client a time limit. If the call never returns, restart the process",
-                        stored.id(),
-                        name,
-                        parts.concurrency()));
+        batch.reportLateCall(now - Duration.ofSeconds(1).toNanos(), parts.timeLimits())
+                .ifPresent(reports::stuck);
     }
 
-    private void failed(Stored stored, String error, @Nullable Throwable cause) {
-        int attempt = stored.failures() + 1;
-        parts.observer().on(new Events.MessageFailed(name, stored.id(), attempt, error));
-        long now = System.nanoTime();
-        long last = lastWarning.get();
-        if (now - last >= BETWEEN_WARNINGS && lastWarning.compareAndSet(last, now)) {
-            log.warn(
-                    "Message {} to '{}' failed in attempt {}: {}. It will be repeated, and later messages of its key"
-                            + " wait. If it keeps failing, repair the destination. See: {}",
-                    stored.id(),
-                    name,
-                    attempt,
-                    error,
-                    TxnCommands.message("show", stored.id()),
-                    cause == null ? null : Secrets.hide(cause));
-        } else {
-            log.debug("Message {} to '{}' failed in attempt {}: {}", stored.id(), name, attempt, error);
+    /** Makes no further call for a message that seems to kill its process. */
+    void stop(Stored stored) {
+        if (parts.claims().stop(stored)) {
+            reports.stopped(stored);
         }
     }
 
     void close() {
-        pool.shutdown();
+        pool.shutDown();
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.outbox.internal.StoppedMessages;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class Claims {
     /** Larger bodies are read one by one, which limits the memory for claimed messages. */
     private static final int SMALL_BODY = 4096;
 
+    private static final String FAILED = "claim = NULL, failures = failures + 1, last_error = ?, due_ms = ";
     private static final Repeats REPEATS = Repeats.afterContention(Duration.ofSeconds(2));
 
     private final Lane lane;
@@ -40,7 +42,8 @@ final class Claims {
     /** Returns messages in the order of keys and numbers. The first message of each key is its oldest one. */
     List<Stored> page(String destination, Key from, int limit) {
         String query = "SELECT seq, id, message_key, failures, due_ms, traceparent, created_ms, " + sql.now
-                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN body END FROM "
+                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN body END,"
+                + " claim, CASE WHEN due_ms <= " + sql.now + " THEN last_error END FROM "
                 + sql.byKey()
                 + " WHERE destination = ? AND message_key >= ? ORDER BY destination, message_key, seq LIMIT " + limit;
         return call(session -> session.list(Claims::stored, query, destination, from.bytes()));
@@ -48,11 +51,18 @@ final class Claims {
 
     private static Stored stored(ResultSet row) throws SQLException {
         long now = row.getLong(8);
+        long claim = row.getLong(10);
+        boolean isAbandoned = !row.wasNull() && row.getLong(5) != 0;
+        byte[] bytes = row.getBytes(11);
+        String error = bytes == null ? "" : new String(bytes, UTF_8);
         return new Stored(
                 row.getLong(1),
                 row.getString(2),
                 new Key(row.getBytes(3)),
                 row.getInt(4),
+                error,
+                claim,
+                Deaths.count(claim, isAbandoned, error),
                 row.getLong(5) <= now,
                 Objects.requireNonNullElse(row.getString(6), ""),
                 row.getBytes(9),
@@ -91,18 +101,23 @@ final class Claims {
         write(sql.delete(), List.of(), claim, numbers);
     }
 
-    /** Gives back messages that were not tried. */
+    /** Gives back messages that were not tried. Their count of deaths stays as it was. */
     void release(long claim, List<Long> numbers) {
-        update("claim = NULL, due_ms = 0", List.of(), claim, numbers);
+        update(Deaths.before(claim) == 0 ? "claim = NULL, due_ms = 0" : "due_ms = 0", List.of(), claim, numbers);
     }
 
     /** Records a failed attempt, and the wait before the next one. */
     void fail(long claim, List<Long> numbers, String error, Duration wait) {
-        update(
-                "claim = NULL, failures = failures + 1, last_error = ?, due_ms = " + sql.now + " + ?",
-                List.of(error.getBytes(UTF_8), wait.toMillis()),
-                claim,
-                numbers);
+        update(FAILED + sql.now + " + ?", List.of(error.getBytes(UTF_8), wait.toMillis()), claim, numbers);
+    }
+
+    /** Lets a message wait for an operator. Returns false if its claim has changed or was renewed. */
+    boolean stop(Stored message) {
+        String update = "UPDATE " + sql.byNumber() + " SET " + FAILED + "? WHERE seq = ? AND claim = ? AND due_ms <= "
+                + sql.now;
+        byte[] error = Deaths.ERROR.getBytes(UTF_8);
+        long never = StoppedMessages.NEXT_ATTEMPT.toEpochMilli();
+        return call(session -> session.update(update, error, never, message.number(), message.claim())) == 1;
     }
 
     private int update(String changes, List<Object> values, long claim, List<Long> numbers) {

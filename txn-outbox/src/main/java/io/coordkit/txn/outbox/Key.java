@@ -23,6 +23,9 @@ final class Key implements Comparable<Key> {
     /** UTF-8 never contains this byte. */
     private static final byte NONE = (byte) 0xff;
 
+    /** Sorts after all keys. */
+    static final Key LAST = new Key(new byte[] {NONE, NONE});
+
     private final byte[] bytes;
 
     /** Does not copy the bytes. */
@@ -45,6 +48,10 @@ final class Key implements Comparable<Key> {
     /** Returns the key that the database sorts first. */
     static Key min(@Nullable Key one, Key other) {
         return one != null && one.compareTo(other) < 0 ? one : other;
+    }
+
+    static Key max(Key one, Key other) {
+        return one.compareTo(other) > 0 ? one : other;
     }
 
     /** The caller must not change them. */

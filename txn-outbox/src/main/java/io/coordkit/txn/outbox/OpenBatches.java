@@ -2,6 +2,7 @@ package io.coordkit.txn.outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,28 +29,56 @@ final class OpenBatches {
     /** Aborted batches whose call ignores its interrupt. Their keys wait, or one key could use up all threads. */
     private final Map<Key, Batch> stuck = new HashMap<>();
 
-    private int messages;
+    private final Map<Attempt, Load> loads = new EnumMap<>(Attempt.class);
+    private final int threads;
+
+    /** Whether a call has outlasted its turn. */
+    private boolean hasSlowCall;
+
     private int window;
     private int failuresInARow;
+
+    /** The open batches of one kind, and their messages. */
+    private static final class Load {
+        int batches;
+        int messages;
+    }
 
     OpenBatches(SenderParts parts, Calls calls) {
         this.parts = parts;
         this.claims = parts.claims();
         this.calls = calls;
-        this.window = 2 * parts.concurrency();
+        this.threads = calls.concurrency.usual();
+        this.window = 2 * threads;
     }
 
-    /** The number of messages that the sender may claim now. */
-    int room() {
-        if (stuck.size() >= parts.concurrency() || !parts.isRunning()) {
+    /** The number of messages that the sender may claim now for such attempts. */
+    int room(Attempt kind) {
+        if (!parts.isRunning()) {
             return 0;
         }
-        return Math.min(window - messages - stuck.size(), isDown() ? OUTAGE : MOST_MESSAGES);
+        if (kind == Attempt.SUSPECT) {
+            return calls.waiting(kind) == 0 && parts.suspectTurn().isFree(System.nanoTime()) ? 1 : 0;
+        }
+        if (kind == Attempt.REPEAT && calls.concurrency.most() <= 2) {
+            return 1 - calls.unfinished(kind); // so few threads have no reserve for first attempts
+        }
+        // Stuck calls count too, and batches that were given back but are still in the queue for a thread.
+        int ended = Math.max(0, calls.unfinished(kind) - load(kind).batches);
+        int room = window - load(kind).messages - ended;
+        if (hasSlowCall && calls.concurrency.most() > threads) {
+            room = Math.max(room, threads - calls.waiting(kind)); // the pool grows only while batches wait
+        }
+        return Math.min(room, isDown() ? OUTAGE : MOST_MESSAGES);
+    }
+
+    private Load load(Attempt kind) {
+        return loads.computeIfAbsent(kind, any -> new Load());
     }
 
     /** The greatest size of a batch, which leaves room for the other threads. */
     int perKey() {
-        return isDown() ? 1 : window / parts.concurrency();
+        return isDown() ? 1 : window / threads;
     }
 
     boolean isDown() {
@@ -71,7 +100,8 @@ final class OpenBatches {
 
     void add(Batch batch) {
         open.put(batch.key(), batch);
-        messages += batch.messages.size();
+        load(batch.attempt()).batches++;
+        load(batch.attempt()).messages += batch.messages.size();
     }
 
     /** Applies an action to all batches whose result is not stored yet. */
@@ -82,10 +112,12 @@ final class OpenBatches {
     /** Ends calls that take too long, gives back batches that find no thread, and renews the leases of the others. */
     void supervise(long now) {
         stuck.values().forEach(batch -> calls.reportStuck(batch, now));
+        hasSlowCall = !stuck.isEmpty();
         long renewal = parts.lease().toNanos() / 3;
         for (Batch batch : open.values()) {
             if (now - batch.claimed >= Math.min(Batch.TURN, renewal)) {
                 batch.stop();
+                hasSlowCall |= batch.isCalling();
             }
             calls.limit(batch, now);
         }
@@ -101,9 +133,9 @@ final class OpenBatches {
     /**
      * Stores the results of the batches that have ended. If the database fails, the next call stores them.
      *
-     * @param freed gets the keys that may have further messages to deliver
+     * @param freed gets the batches whose keys may have further messages to deliver
      */
-    void settle(Consumer<Key> freed) {
+    void settle(Consumer<Batch> freed) {
         stuck.values().removeIf(batch -> !batch.isCalling());
         Map<Long, List<Batch>> byClaim =
                 open.values().stream().filter(Batch::hasEnded).collect(Collectors.groupingBy(batch -> batch.claim));
@@ -113,7 +145,7 @@ final class OpenBatches {
                 remove(batch);
                 if (batch.error().isEmpty()
                         && (batch.hasFollowers || !batch.untried().isEmpty())) {
-                    freed.accept(batch.key());
+                    freed.accept(batch);
                 }
             }
         });
@@ -144,12 +176,16 @@ final class OpenBatches {
     private void remove(Batch batch) {
         int size = batch.messages.size();
         open.remove(batch.key());
-        messages -= size;
+        load(batch.attempt()).batches--;
+        load(batch.attempt()).messages -= size;
+        if (batch.attempt() == Attempt.SUSPECT) {
+            parts.suspectTurn().end(batch.messages.get(0));
+        }
         if (batch.isCalling()) {
             stuck.put(batch.key(), batch);
         }
         int change = System.nanoTime() - batch.claimed < FAST ? size : -size;
-        window = Math.max(parts.concurrency(), Math.min(MOST_MESSAGES, window + change));
+        window = Math.max(threads, Math.min(MOST_MESSAGES, window + change));
         if (!batch.delivered().isEmpty()) {
             failuresInARow = 0;
         } else if (batch.error().isPresent() && !isDown()) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes through the messages of a destination, in the order of their keys. It reads a page, claims the oldest messages
  * of each key in it, and continues after the page's last key. So a key costs at most one page, however long its backlog
- * is. Each pass starts anew, and so finds messages that were committed late. Used only by the sender's thread.
+ * is. Each pass starts anew, and so finds messages that were committed late.
+ *
+ * <p>A scan claims for one kind of {@link Attempt}, and pauses while that kind has no room. So all keys get their turn.
+ * Used only by the sender's thread.
  */
 final class Scan {
     private static final int SMALLEST_PAGE = 8;
@@ -30,12 +32,21 @@ final class Scan {
     private static final int REST_FACTOR = 4;
 
     private final String destination;
+    private final Attempt kind;
     private final Claims claims;
+    private final SuspectTurn turn;
     private final OpenBatches open;
     private final Consumer<Key> later;
+    private final Consumer<Stored> others;
 
     /** Where the next page begins. Null between two passes. */
     private @Nullable Key from;
+
+    /** The last key that this pass must read. */
+    private Key until = Key.LAST;
+
+    /** The keys that the next pass must read. Null if none were requested. */
+    private @Nullable Range requested;
 
     /** The keys of this pass. Null if it reads all keys. */
     private @Nullable NavigableSet<Key> chosen;
@@ -52,10 +63,24 @@ final class Scan {
     private long restUntil = System.nanoTime();
     private long lastClaim = restUntil;
 
-    /** @param later gets the keys that another pass must visit */
-    Scan(String destination, Claims claims, OpenBatches open, Consumer<Key> later) {
+    private record Range(Key first, Key last) {}
+
+    /**
+     * @param later gets the keys that another pass must visit
+     * @param others gets the messages that are due, but not for this scan
+     */
+    Scan(
+            String destination,
+            Attempt kind,
+            SenderParts parts,
+            OpenBatches open,
+            Consumer<Key> later,
+            Consumer<Stored> others) {
         this.destination = destination;
-        this.claims = claims;
+        this.kind = kind;
+        this.claims = parts.claims();
+        this.turn = parts.suspectTurn();
+        this.others = others;
         this.open = open;
         this.later = later;
     }
@@ -74,8 +99,21 @@ final class Scan {
         continueAt(Key.FIRST);
     }
 
+    /** Lets the next pass include this key. That pass begins by itself. */
+    void request(Key key) {
+        requested = requested == null
+                ? new Range(key, key)
+                : new Range(Key.min(requested.first(), key), Key.max(requested.last(), key));
+    }
+
+    /** Goes back to a key whose batch has found no thread, so that the key does not lose its turn. */
+    void returnTo(Key key) {
+        from = Key.min(from, key);
+        until = Key.max(until, key);
+    }
+
     private void continueAt(Key first) {
-        from = first;
+        from = first.compareTo(until) <= 0 ? first : null;
         if (chosen != null) {
             from = chosen.ceiling(first);
             while (from != null && open.defers(from)) {
@@ -85,7 +123,11 @@ final class Scan {
     }
 
     boolean isRunning() {
-        return from != null;
+        return from != null || requested != null;
+    }
+
+    boolean hasRoom() {
+        return open.room(kind) > 0;
     }
 
     /** The nanoseconds until the next page. Neither blocked keys nor a destination that is down keep the database busy. */
@@ -96,7 +138,12 @@ final class Scan {
     /** Reads the next page, and returns what it could claim. After a failure, the same page is read again. */
     List<Batch> next() {
         long began = System.nanoTime();
-        int room = open.room();
+        if (from == null && requested != null) {
+            beginAt(requested.first());
+            until = requested.last();
+            requested = null;
+        }
+        int room = from == null ? 0 : open.room(kind);
         if (from == null || room <= 0 || rest(began) > 0) {
             return List.of();
         }
@@ -122,7 +169,7 @@ final class Scan {
             last = ofKey.get(0).key();
             visited++;
         }
-        List<Batch> batches = due.isEmpty() ? List.of() : claim(due);
+        List<Batch> batches = due.isEmpty() ? List.of() : claimAll(due);
         for (Batch batch : batches) {
             Key key = batch.key();
             boolean isCut =
@@ -165,11 +212,51 @@ final class Scan {
             later.accept(oldest.key());
             return List.of();
         }
-        return ofKey.stream().limit(most).takeWhile(Stored::isDue).toList();
+        if (!oldest.isDue()) {
+            return List.of();
+        }
+        if (oldest.attempt() != kind || oldest.deaths() >= Deaths.MOST) {
+            others.accept(oldest);
+            return List.of();
+        }
+        // After a death, each message is acknowledged before the next one of its key can cause another death.
+        return oldest.deaths() > 0
+                ? List.of(oldest)
+                : ofKey.stream()
+                        .limit(most)
+                        .takeWhile(message -> message.isDue() && message.deaths() == 0)
+                        .toList();
     }
 
-    private List<Batch> claim(List<List<Stored>> due) {
-        long claim = ThreadLocalRandom.current().nextLong();
+    private List<Batch> claimAll(List<List<Stored>> due) {
+        if (kind == Attempt.SUSPECT) {
+            return claimSuspect(due.get(0).get(0));
+        }
+        List<Batch> batches = new ArrayList<>();
+        due.stream()
+                .collect(Collectors.groupingBy(ofKey -> ofKey.get(0).deaths()))
+                .forEach((deaths, alike) -> batches.addAll(claim(deaths, alike)));
+        return batches;
+    }
+
+    private List<Batch> claimSuspect(Stored suspect) {
+        List<Batch> batches = List.of();
+        try {
+            if (turn.tryBegin(suspect, System.nanoTime())) {
+                batches = claim(suspect.deaths(), List.of(List.of(suspect)));
+            } else {
+                request(suspect.key());
+            }
+            return batches;
+        } finally {
+            if (batches.isEmpty()) {
+                turn.end(suspect);
+            }
+        }
+    }
+
+    private List<Batch> claim(int deaths, List<List<Stored>> due) {
+        long claim = Deaths.newClaim(deaths);
         lastClaim = System.nanoTime();
         Set<Long> won = claims.claim(
                 claim, due.stream().flatMap(List::stream).map(Stored::number).toList());

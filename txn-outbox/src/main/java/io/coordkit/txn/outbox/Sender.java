@@ -4,6 +4,7 @@ import io.coordkit.internal.Backoff;
 import io.coordkit.internal.LogText;
 import io.coordkit.outbox.Destination;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Two scans take turns. The sweep reads all keys at each poll, which gives the guarantee. The other scan reads only
  * the keys that are known to have messages, for example after a commit in this process. So these keys wait neither for
- * the poll, nor until the sweep has passed a large backlog or many blocked keys. Thread-safe.
+ * the poll, nor until the sweep has passed a large backlog or many blocked keys. Both claim only first attempts. They
+ * leave repeats and suspects to two further scans, which read nothing while there are none. Thread-safe.
  */
 final class Sender {
 
@@ -35,6 +37,9 @@ final class Sender {
     private static final long GATHER_LONGER = Duration.ofMillis(10).toNanos();
 
     private static final int FEW = 64;
+
+    /** If first attempts have no room for so long, the other scans stop relying on the sweep. */
+    private static final long LONGEST_PAUSE = Duration.ofSeconds(5).toNanos();
 
     /** Further keys are left to the sweep, which limits the memory. */
     static final int MOST_WOKEN = 4096;
@@ -65,17 +70,26 @@ final class Sender {
     // Used only by the sender's thread.
     private final Scan sweep;
     private final Scan visit;
-    private boolean isSweepFirst;
+    private final Scan repeats;
+    private final Scan suspects;
+
+    /** All scans, in the order of their turns. */
+    private final List<Scan> scans;
+
     private long nextPoll = System.nanoTime();
     private long nextSupervision = nextPoll;
+    private long lastRoom = nextPoll;
 
     Sender(String name, Destination destination, SenderParts parts) {
         this.name = name;
         this.parts = parts;
         this.calls = new Calls(name, destination, parts);
         this.open = new OpenBatches(parts, calls);
-        this.sweep = new Scan(name, parts.claims(), open, this::wake);
-        this.visit = new Scan(name, parts.claims(), open, this::wake);
+        this.sweep = new Scan(name, Attempt.FIRST, parts, open, this::wake, this::route);
+        this.visit = new Scan(name, Attempt.FIRST, parts, open, this::wake, this::route);
+        this.repeats = new Scan(name, Attempt.REPEAT, parts, open, this::wake, this::route);
+        this.suspects = new Scan(name, Attempt.SUSPECT, parts, open, this::wake, this::route);
+        this.scans = new ArrayList<>(List.of(visit, sweep, repeats, suspects));
         this.tick = Math.min(Batch.TURN, parts.lease().toNanos()) / 10;
         this.thread = parts.threads().create("coordkit-outbox-" + name, this::run);
     }
@@ -165,17 +179,24 @@ final class Sender {
         long began = System.nanoTime();
         signal.drainPermits();
         supervise(began);
-        open.settle(this::wake);
+        open.settle(this::resume);
         if (isStopped) {
             return;
         }
-        int claimed = open.room() > 0 ? claim(began) : 0;
+        beginScans(began);
+        int claimed = claim();
         long now = System.nanoTime();
         long untilSweep = sweep.isRunning() || wanted.get() != null ? sweep.rest(now) : nextPoll - now;
-        long untilVisit = visit.isRunning() || !woken.isEmpty() ? visit.rest(now) : Long.MAX_VALUE;
-        long idle = open.room() > 0 ? Math.min(untilSweep, untilVisit) : tick;
-        if (idle <= 0 && ((untilSweep <= 0 && sweep.isRunning()) || (untilVisit <= 0 && visit.isRunning()))) {
-            return;
+        long untilVisit = woken.isEmpty() ? Long.MAX_VALUE : visit.rest(now);
+        long idle = sweep.hasRoom() ? Math.min(untilSweep, untilVisit) : tick;
+        for (Scan scan : scans) {
+            if (scan.isRunning()) {
+                long rest = scan.hasRoom() ? scan.rest(now) : tick;
+                if (rest <= 0) {
+                    return;
+                }
+                idle = Math.min(idle, rest);
+            }
         }
         if (!isStopped) {
             await(open.isEmpty() ? idle : Math.min(idle, tick));
@@ -193,8 +214,37 @@ final class Sender {
         }
     }
 
-    /** Reads one page of each scan, and returns the number of claimed messages. */
-    private int claim(long now) {
+    /** Handles a message that a scan has found, but may not claim. */
+    private void route(Stored message) {
+        if (message.deaths() >= Deaths.MOST) {
+            calls.stop(message);
+        } else if (message.attempt() != Attempt.FIRST) {
+            scanAfterFailure(message.attempt()).request(message.key());
+        }
+    }
+
+    private void resume(Batch ended) {
+        if (ended.attempt() != Attempt.FIRST && ended.delivered().isEmpty()) {
+            scanAfterFailure(ended.attempt()).returnTo(ended.key());
+        } else {
+            wake(ended.key());
+        }
+    }
+
+    private Scan scanAfterFailure(Attempt kind) {
+        return kind == Attempt.REPEAT ? repeats : suspects;
+    }
+
+    private void beginScans(long now) {
+        if (!sweep.hasRoom()) {
+            if (now - lastRoom >= LONGEST_PAUSE) {
+                lastRoom = now;
+                repeats.request(Key.FIRST);
+                repeats.request(Key.LAST);
+            }
+            return;
+        }
+        lastRoom = now;
         if (!sweep.isRunning()) {
             beginSweep(now);
         }
@@ -203,10 +253,17 @@ final class Sender {
             keys.forEach(woken::remove);
             visit.beginFor(keys);
         }
+    }
+
+    /** Reads one page of each scan, and returns the number of claimed messages. */
+    private int claim() {
         int claimed = 0;
-        for (Scan scan : isSweepFirst ? List.of(sweep, visit) : List.of(visit, sweep)) {
+        for (Scan scan : List.copyOf(scans)) {
             for (Batch batch : scan.next()) {
-                isSweepFirst = scan.equals(visit); // the scan that has claimed last must wait for the other one
+                if (claimed == 0) { // the scan that had the first choice has the last one next time
+                    scans.remove(scan);
+                    scans.add(scan);
+                }
                 open.add(batch);
                 calls.start(batch, signal::release);
                 claimed += batch.messages.size();
@@ -229,7 +286,7 @@ final class Sender {
 
     private void finish() {
         open.forEach(batch -> batch.abort(null));
-        open.settle(key -> {});
+        open.settle(batch -> {});
     }
 
     private void await(long nanos) {

@@ -2,10 +2,13 @@ package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.Destination;
 import java.time.Duration;
+import java.util.function.Function;
 
 /** What the senders of all destinations share. {@link SqlOutbox.Builder} describes the settings. */
 record SenderParts(
@@ -16,9 +19,10 @@ record SenderParts(
         CoordObserver observer,
         Duration pollInterval,
         Duration lease,
-        Duration callTimeout,
+        TimeLimits timeLimits,
         Backoff retry,
-        int concurrency) {
+        Function<Destination, ShareLimit> concurrency,
+        SuspectTurn suspectTurn) {
 
     /** Whether deliveries may begin. */
     boolean isRunning() {

@@ -2,6 +2,7 @@ package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
@@ -12,6 +13,7 @@ import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxEvent;
+import io.coordkit.outbox.internal.RemoteDestination;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -53,6 +55,10 @@ public final class SqlOutbox {
         private static final Duration SHORTEST = Duration.ofMillis(10);
         private static final Duration DAY = Duration.ofDays(1);
         private static final int MOST_THREADS = 256;
+        private static final int USUAL_THREADS = 8;
+
+        /** Two spare connections, one for a repeat, and one for the application. */
+        private static final int OTHER_CONNECTIONS = 4;
 
         private final DataSource source;
         private Optional<String> schema = Optional.empty();
@@ -63,7 +69,7 @@ public final class SqlOutbox {
         private Duration retryFirst = Duration.ofSeconds(1);
         private Duration retryMax = Duration.ofMinutes(1);
         private Duration inboxRetention = Duration.ofDays(7);
-        private int concurrency = 8;
+        private Optional<ShareLimit> concurrency = Optional.empty();
 
         private Builder(DataSource source) {
             this.source = source;
@@ -96,7 +102,10 @@ public final class SqlOutbox {
             return this;
         }
 
-        /** Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. */
+        /**
+         * Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. Each repeat after
+         * a timeout gets twice the time, up to eight times this limit.
+         */
         public Builder callTimeout(Duration limit) {
             callTimeout = within("call-timeout", limit, SHORTEST, DAY);
             return this;
@@ -114,12 +123,18 @@ public final class SqlOutbox {
             return this;
         }
 
-        /** Sets how many calls this process makes to each destination at the same time: 1 to 256, by default 8. */
+        /**
+         * Limits how many calls this process makes to each destination at the same time: 1 to 256. From 3 on, first
+         * attempts and repeats each leave an eighth to the other kind, and at least one call.
+         *
+         * <p>By default, there are 8 calls, or fewer for a function if the pool has fewer than 12 connections. While
+         * calls hang outside the database, up to 128 first attempts and 128 repeats run.
+         */
         public Builder concurrency(int calls) {
             if (calls < 1 || calls > MOST_THREADS) {
                 throw new IllegalArgumentException("concurrency must be 1 to " + MOST_THREADS + ", was " + calls);
             }
-            concurrency = calls;
+            concurrency = Optional.of(ShareLimit.exactly(calls));
             return this;
         }
 
@@ -150,6 +165,7 @@ public final class SqlOutbox {
             SqlClient client = new SqlClient(source, DATABASE);
             OutboxTables tables = client.start(schema, OutboxTables::ensure);
             Lane lane = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
+            Optional<ShareLimit> chosen = concurrency;
             SenderParts parts = new SenderParts(
                     new Claims(lane, OutboxSql.of(tables), lease),
                     framework,
@@ -158,9 +174,10 @@ public final class SqlOutbox {
                     observer.guarded(),
                     pollInterval,
                     lease,
-                    callTimeout,
+                    new TimeLimits(callTimeout),
                     Backoff.forFailures(retryFirst, retryMax),
-                    concurrency);
+                    destination -> chosen.orElseGet(() -> defaultConcurrency(destination, lane)),
+                    new SuspectTurn());
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
             OpenOutbox outbox = new OpenOutbox(tables, lane, parts, transactions, inboxRetention, () -> {
@@ -172,6 +189,17 @@ public final class SqlOutbox {
             work.reserve();
             outbox.start();
             return outbox;
+        }
+
+        /** A function may wait for a locked row, and must not take all connections of the application then. */
+        private static ShareLimit defaultConcurrency(Destination destination, Lane lane) {
+            if (destination instanceof RemoteDestination) {
+                return ShareLimit.growing(USUAL_THREADS, () -> 0);
+            }
+            int connections = lane.poolSize()
+                    .map(size -> Math.max((size + 1) / 2, size - OTHER_CONNECTIONS))
+                    .orElse(USUAL_THREADS);
+            return ShareLimit.growing(Math.min(USUAL_THREADS, connections), lane::connectionsInUse);
         }
 
         /**

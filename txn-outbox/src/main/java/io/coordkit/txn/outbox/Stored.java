@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
  * A message as a sender has read it.
  *
  * @param number its place in the order of its key
+ * @param lastError empty if there is none, or if the message is not due
+ * @param claim the number of its last claim; 0 if it has none
+ * @param deaths its {@link Deaths}, if it is due
  * @param isDue whether it had no valid claim, and did not wait for its next attempt
  * @param body null if it is not due, or is large and must be read separately
  * @param readMillis the time of the query by the database's clock, which also gave {@code createdMillis}
@@ -17,11 +20,21 @@ record Stored(
         String id,
         Key key,
         int failures,
+        String lastError,
+        long claim,
+        int deaths,
         boolean isDue,
         String traceparent,
         byte @Nullable [] body,
         long createdMillis,
         long readMillis) {
+
+    Attempt attempt() {
+        if (deaths >= Deaths.SUSPECT) {
+            return Attempt.SUSPECT;
+        }
+        return failures == 0 ? Attempt.FIRST : Attempt.REPEAT;
+    }
 
     static List<Long> numbers(List<Stored> messages) {
         return messages.stream().map(Stored::number).toList();

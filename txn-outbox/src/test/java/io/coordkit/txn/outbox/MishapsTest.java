@@ -11,15 +11,9 @@ import io.coordkit.testkit.Patiently;
 import java.io.IOException;
 import java.sql.Connection;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
 /** The application's code or the database misbehaves. */
@@ -45,30 +39,6 @@ class MishapsTest {
     @SuppressWarnings("unchecked") // the cast deceives the compiler on purpose
     private static <E extends Exception> void throwUndeclared(Exception failure) throws E {
         throw (E) failure;
-    }
-
-    @Test
-    void callThatIgnoresItsInterrupt_isReported() throws Exception {
-        DataSource source = Database.H2.shared();
-        Semaphore answers = new Semaphore(0);
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        Logger log = Logger.getLogger(Calls.class.getName());
-        log.setLevel(Level.WARNING);
-        log.setFilter(line -> !warnings.add(line.getMessage()));
-        try (Outbox outbox =
-                SqlOutbox.builder(source).callTimeout(Duration.ofMillis(100)).open()) {
-            String id = outbox.inTransaction(connection -> outbox.send("deaf", "k", new byte[0]));
-            outbox.deliverTo("deaf", message -> answers.acquireUninterruptibly());
-
-            Patiently.await(
-                    "the warning",
-                    PATIENCE,
-                    () -> warnings.stream().anyMatch(line -> line.contains(id) && line.contains("ignores")));
-        } finally {
-            answers.release(1_000);
-            log.setFilter(null);
-            log.setLevel(null);
-        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.coordkit.txn.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
@@ -13,6 +14,7 @@ import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.grpc.GrpcMessages;
@@ -33,10 +35,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -82,12 +86,16 @@ class TransportsTest {
     }
 
     private Destination client(URI uri, String secret) {
+        return client(uri, secret, PATIENCE.multipliedBy(2));
+    }
+
+    private Destination client(URI uri, String secret, Duration limit) {
         DestinationProvider.Remote remote = ServiceLoader.load(DestinationProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(provider -> provider.schemes().contains(scheme))
                 .findFirst()
                 .orElseThrow()
-                .open(uri, new Settings("endpoints.", Map.of("secret", secret)), PATIENCE.multipliedBy(2));
+                .open(uri, new Settings("endpoints.", Map.of("secret", secret)), limit);
         closings.push(remote::close);
         return remote;
     }
@@ -202,9 +210,9 @@ class TransportsTest {
         closings.push(senders::shutdownNow);
         closings.push(mayEnd::countDown);
         for (int i = 0; i < threadsOfADestination; i++) {
+            Message slow = Message.of("m" + i, "slow", null, new byte[0]);
             senders.execute(() -> {
-                assertThatThrownBy(() -> client.deliver(Message.of("m2", "slow", null, new byte[0])))
-                        .isInstanceOf(InterruptedException.class);
+                assertThatThrownBy(() -> client.deliver(slow)).isInstanceOf(InterruptedException.class);
                 interrupted.countDown();
             });
         }
@@ -215,5 +223,68 @@ class TransportsTest {
         assertThat(received).hasSize(1);
         senders.shutdownNow();
         assertThat(interrupted.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    private Outbox outbox(Duration limit, Destination receiver) throws IOException {
+        HikariDataSource database = Database.pool(Database.H2.create(), config -> {});
+        closings.push(database::close);
+        Outbox outbox = Deliveries.quick(database).callTimeout(limit).open();
+        outbox.deliverTo("mail", client(serve(Map.of("mail", receiver)), SECRET, limit));
+        closings.push(outbox::close);
+        return outbox;
+    }
+
+    @Test
+    void aSlowReceiver_getsMoreTimeWithEachRepeat() throws Exception {
+        Duration limit = Duration.ofMillis(300);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        Outbox outbox = outbox(limit, message -> mayEnd.await());
+        closings.push(mayEnd::countDown);
+        String id = Deliveries.send(outbox, "mail", "k");
+        Deliveries.await(
+                "a call with twice the time",
+                () -> outbox.admin().show(id).orElseThrow().lastError().matches("No answer within PT(0.6|1.2|2.4)S"));
+        mayEnd.countDown();
+
+        Patiently.await(
+                "the acknowledgement", PATIENCE, () -> outbox.admin().show(id).isEmpty());
+    }
+
+    @Test
+    void aRepeatOfARunningCall_getsItsOutcome_andNoThread() throws Exception {
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        Destination client = client(
+                serve(Map.of("billing", message -> {
+                    received.add(message);
+                    mayEnd.join();
+                })),
+                SECRET);
+        ExecutorService senders = Executors.newCachedThreadPool();
+        closings.push(senders::shutdownNow);
+        closings.push(() -> mayEnd.complete(true));
+        Future<Throwable> first = senders.submit(() -> catchThrowable(() -> client.deliver(MESSAGE)));
+        Patiently.await("the call", PATIENCE, () -> !received.isEmpty());
+        Future<Throwable> repeat = senders.submit(() -> catchThrowable(() -> client.deliver(MESSAGE.withAttempt(2))));
+
+        assertThat(first.get(1, TimeUnit.MINUTES)).isInstanceOf(ParticipantBusyException.class);
+        assertThat(repeat).isNotDone();
+        mayEnd.complete(true);
+        assertThat(repeat.get(1, TimeUnit.MINUTES)).isNull();
+        assertThat(received).hasSize(1);
+    }
+
+    @Test
+    void hundredKeysHangAtTheReceiver_andAnotherKeyArrives() throws Exception {
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        Outbox outbox = outbox(Duration.ofMinutes(5), message -> {
+            if (message.key().orElseThrow().startsWith("bad")) {
+                mayEnd.await();
+            }
+        });
+        closings.push(mayEnd::countDown);
+        Deliveries.sendBad(outbox, 100);
+        String id = Deliveries.send(outbox, "mail", "healthy");
+
+        Deliveries.await("the healthy message", () -> outbox.admin().show(id).isEmpty());
     }
 }

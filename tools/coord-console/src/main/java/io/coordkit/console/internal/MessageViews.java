@@ -5,6 +5,7 @@ import io.coordkit.outbox.OutboxAdmin.Backlog;
 import io.coordkit.outbox.OutboxAdmin.Entry;
 import io.coordkit.outbox.OutboxAdmin.Skipped;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
+import io.coordkit.outbox.internal.StoppedMessages;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,9 +80,11 @@ final class MessageViews {
     static Detail detail(Entry message) {
         Cells facts = new Cells().put("created", message.created());
         if (message instanceof Waiting waiting) {
-            facts.put("payload bytes", waiting.size())
-                    .put(waiting.isBeingDelivered() ? "claimed until" : "next attempt", waiting.nextAttempt())
-                    .put("what to do", advice(waiting));
+            facts.put("payload bytes", waiting.size());
+            if (!isStopped(waiting)) {
+                facts.put(waiting.isBeingDelivered() ? "claimed until" : "next attempt", waiting.nextAttempt());
+            }
+            facts.put("what to do", advice(waiting));
         } else if (message instanceof Skipped skipped) {
             facts.put("last error", Secrets.hide(skipped.lastError()))
                     .put("skipped", skipped.skipped())
@@ -91,7 +94,14 @@ final class MessageViews {
         return new Detail(row(message), facts.toMap(), List.of());
     }
 
+    private static boolean isStopped(Waiting message) {
+        return message.nextAttempt().equals(StoppedMessages.NEXT_ATTEMPT);
+    }
+
     private static String advice(Waiting message) {
+        if (isStopped(message)) {
+            return StoppedMessages.advice(message.id());
+        }
         return isBlocked(message)
                 ? "Repair the destination, and the message is repeated by itself. If it can never be delivered, run: "
                         + TxnCommands.message("skip", message.id(), "--reason TEXT")
