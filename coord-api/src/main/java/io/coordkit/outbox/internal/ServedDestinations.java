@@ -2,6 +2,7 @@ package io.coordkit.outbox.internal;
 
 import io.coordkit.internal.Framework;
 import io.coordkit.internal.LogContext;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Throttle;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
@@ -111,6 +112,7 @@ public final class ServedDestinations {
         try {
             return gate.enter().run(() -> {
                 destination.deliver(message);
+                SharedPool.answered();
                 WorkGate.requireNotExpired();
                 return message;
             });

@@ -110,6 +110,7 @@ final class Calls {
             return;
         }
         if (batch.succeeded()) {
+            SharedPool.answered();
             Thread.interrupted(); // the destination's own interrupt must not fail the next message
             long now = System.nanoTime();
             Duration sinceSent = Duration.ofMillis(Math.max(0, stored.readMillis() - stored.createdMillis()))
