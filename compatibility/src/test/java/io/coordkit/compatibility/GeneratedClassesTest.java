@@ -3,17 +3,27 @@ package io.coordkit.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.grpc.Access;
+import io.coordkit.txn.grpc.GrpcInquiries;
 import io.coordkit.txn.grpc.GrpcParticipants;
 import io.coordkit.txn.grpc.v1.ParticipantGrpc;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Inquiry;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -45,17 +55,40 @@ class GeneratedClassesTest {
         }
     }
 
-    /** Serves a participant, and calls it. */
+    /** Serves a participant and a log, and calls both. */
     public static final class Application implements Callable<BranchReply> {
         @Override
         public BranchReply call() throws IOException {
             TxnOrigin origin = new TxnOrigin("orders", "today", 1, Instant.EPOCH);
             BranchCall call =
                     new BranchCall("order-1", "1", "stock", Operation.TRY, 1, origin, Payload.of(new byte[0]), "");
+
             Server server = ShopCommands.serve(any -> CompletableFuture.completedStage(new BranchReply.Done()));
             try (BranchEndpoint client = ShopCommands.connect(server.getPort())) {
-                return client.call(call).toCompletableFuture().join();
+                BranchReply reply = client.call(call).toCompletableFuture().join();
+                inquire(new Inquiry("order-1", "1", origin).about("stock", ""));
+                return reply;
             } finally {
+                server.shutdownNow();
+            }
+        }
+
+        private static void inquire(Inquiry inquiry) throws IOException {
+            InquiryEndpoint log =
+                    asked -> CompletableFuture.completedStage(new InquiryReply.Cancel(1, asked.participant()));
+            Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+                    .addService(GrpcInquiries.service(Map.of("orders", log), Access.open()))
+                    .build()
+                    .start();
+            ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+                            "127.0.0.1", server.getPort(), InsecureChannelCredentials.create())
+                    .build();
+            try {
+                assertThat(GrpcInquiries.endpoint(channel, Access.open()).ask(inquiry))
+                        .succeedsWithin(ShopCommands.MAX_WAIT)
+                        .isEqualTo(new InquiryReply.Cancel(1, "stock"));
+            } finally {
+                channel.shutdownNow();
                 server.shutdownNow();
             }
         }

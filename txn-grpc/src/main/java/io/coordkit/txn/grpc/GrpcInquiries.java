@@ -47,6 +47,6 @@ public final class GrpcInquiries {
      */
     public static BindableService service(Map<String, InquiryEndpoint> homes, Access access) {
         GeneratedCode.load();
-        return SecretHeader.before(new OutcomeService(homes), access);
+        return SecretHeader.before(OptionalHeaders.before(new OutcomeService(homes)), access);
     }
 }

@@ -40,11 +40,13 @@ final class GrpcInquiryEndpoint implements InquiryEndpoint {
                 .setCoordinator(inquiry.origin().coordinator())
                 .setEpoch(inquiry.origin().epoch())
                 .setDeadlineMillis(inquiry.origin().deadline().toEpochMilli())
-                .setParticipant(inquiry.participant())
-                .setPayloadHash(inquiry.payloadHash())
                 .build();
-        ListenableFuture<OutcomeAnswer> answer = RootContext.call(() ->
-                stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS).ask(question));
+        ListenableFuture<OutcomeAnswer> answer =
+                RootContext.call(() -> stub.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .withInterceptors(
+                                OptionalHeaders.sending(OptionalHeaders.PARTICIPANT, inquiry.participant()),
+                                OptionalHeaders.sending(OptionalHeaders.PAYLOAD_HASH, inquiry.payloadHash()))
+                        .ask(question));
         CompletableFuture<InquiryReply> reply = new CompletableFuture<>();
         Futures.addCallback(answer, new Completion(reply, reconnect), MoreExecutors.directExecutor());
         return reply;

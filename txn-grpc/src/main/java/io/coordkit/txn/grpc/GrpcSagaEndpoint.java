@@ -54,7 +54,7 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                         ? TryReply.done(Payload.of(ack.getResult().toByteArray()))
                         : TryReply.of(new BranchReply.Done()),
                 failure -> Refusals.fromFailure(failure).map(TryReply::of),
-                RepeatHeader.sending(call.isRepeat()));
+                OptionalHeaders.sending(OptionalHeaders.REPEAT, call.isRepeat() ? "1" : ""));
     }
 
     @Override

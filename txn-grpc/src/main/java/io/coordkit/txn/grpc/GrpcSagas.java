@@ -41,6 +41,6 @@ public final class GrpcSagas {
      */
     public static BindableService service(Map<String, ? extends SagaEndpoint> participants, Access access) {
         GeneratedCode.load();
-        return SecretHeader.before(Traces.before(RepeatHeader.before(new SagaService(participants))), access);
+        return SecretHeader.before(Traces.before(OptionalHeaders.before(new SagaService(participants))), access);
     }
 }

@@ -77,7 +77,9 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
                                 question.getCoordinator(),
                                 question.getEpoch(),
                                 Instant.ofEpochMilli(question.getDeadlineMillis())))
-                .about(question.getParticipant(), question.getPayloadHash());
+                .about(
+                        OptionalHeaders.received(OptionalHeaders.PARTICIPANT),
+                        OptionalHeaders.received(OptionalHeaders.PAYLOAD_HASH));
     }
 
     private static OutcomeAnswer message(InquiryReply reply) {

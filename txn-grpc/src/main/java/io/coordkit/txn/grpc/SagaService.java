@@ -52,7 +52,7 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
                             request.getParticipant(),
                             Instant.ofEpochMilli(request.getSentAtMillis()))
                     .withRequest(Payload.of(request.getRequest().toByteArray()))
-                    .withRepeat(RepeatHeader.isReceived())
+                    .withRepeat(OptionalHeaders.received(OptionalHeaders.REPEAT).equals("1"))
                     .withForwardOnly(request.getForwardOnly());
         } catch (IllegalArgumentException e) {
             answer.onError(Replies.malformed(e));

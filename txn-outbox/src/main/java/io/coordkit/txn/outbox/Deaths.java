@@ -1,5 +1,6 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.Suspects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -11,13 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * ends removes the claim, and so resets the count.
  */
 final class Deaths {
-    /** From this count on, a message is delivered only in a {@link SuspectTurn}. */
-    static final int SUSPECT = 2;
 
-    /** With this count, a message waits for an operator. */
-    static final int MOST = 5;
-
-    static final String ERROR = MOST + " processes have died or lost their lease during this delivery";
+    static final String ERROR = Suspects.MAX_DEATHS + " processes have died or lost their lease during this delivery";
 
     private static final long MARK = 0x0dead0;
     private static final int COUNT_BITS = 4;
@@ -35,7 +31,7 @@ final class Deaths {
 
     /** After an operator's retry, a message that still kills its process is stopped again after one more death. */
     static int count(long claim, boolean isAbandoned, String lastError) {
-        return (lastError.equals(ERROR) ? MOST - 1 : before(claim)) + (isAbandoned ? 1 : 0);
+        return (lastError.equals(ERROR) ? Suspects.MAX_DEATHS - 1 : before(claim)) + (isAbandoned ? 1 : 0);
     }
 
     /** Returns the deaths before that claim. */

@@ -58,7 +58,7 @@ final class OpenBatches {
             return 0;
         }
         if (kind == Attempt.SUSPECT) {
-            return calls.waiting(kind) == 0 && parts.suspectTurn().isFree(System.nanoTime()) ? 1 : 0;
+            return calls.waiting(kind) == 0 && parts.suspects().isFree() ? 1 : 0;
         }
         if (kind == Attempt.REPEAT && calls.concurrency.most() <= 2) {
             return 1 - calls.unfinished(kind); // so few threads have no reserve for first attempts
@@ -179,7 +179,7 @@ final class OpenBatches {
         load(batch.attempt()).batches--;
         load(batch.attempt()).messages -= size;
         if (batch.attempt() == Attempt.SUSPECT) {
-            parts.suspectTurn().end(batch.messages.get(0));
+            parts.suspects().leave(batch.messages.get(0).id());
         }
         if (batch.isCalling()) {
             stuck.put(batch.key(), batch);

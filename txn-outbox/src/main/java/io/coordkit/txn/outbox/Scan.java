@@ -1,5 +1,6 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.Suspects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ final class Scan {
     private final String destination;
     private final Attempt kind;
     private final Claims claims;
-    private final SuspectTurn turn;
+    private final Suspects turn;
     private final OpenBatches open;
     private final Consumer<Key> later;
     private final Consumer<Stored> others;
@@ -79,7 +80,7 @@ final class Scan {
         this.destination = destination;
         this.kind = kind;
         this.claims = parts.claims();
-        this.turn = parts.suspectTurn();
+        this.turn = parts.suspects();
         this.others = others;
         this.open = open;
         this.later = later;
@@ -215,7 +216,7 @@ final class Scan {
         if (!oldest.isDue()) {
             return List.of();
         }
-        if (oldest.attempt() != kind || oldest.deaths() >= Deaths.MOST) {
+        if (oldest.attempt() != kind || oldest.deaths() >= Suspects.MAX_DEATHS) {
             others.accept(oldest);
             return List.of();
         }
@@ -242,7 +243,7 @@ final class Scan {
     private List<Batch> claimSuspect(Stored suspect) {
         List<Batch> batches = List.of();
         try {
-            if (turn.tryBegin(suspect, System.nanoTime())) {
+            if (turn.admit(suspect.id(), suspect.deaths())) {
                 batches = claim(suspect.deaths(), List.of(List.of(suspect)));
             } else {
                 request(suspect.key());
@@ -250,7 +251,7 @@ final class Scan {
             return batches;
         } finally {
             if (batches.isEmpty()) {
-                turn.end(suspect);
+                turn.leave(suspect.id());
             }
         }
     }

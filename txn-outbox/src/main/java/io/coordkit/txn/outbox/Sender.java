@@ -2,6 +2,7 @@ package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Suspects;
 import io.coordkit.outbox.Destination;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -216,7 +217,7 @@ final class Sender {
 
     /** Handles a message that a scan has found, but may not claim. */
     private void route(Stored message) {
-        if (message.deaths() >= Deaths.MOST) {
+        if (message.deaths() >= Suspects.MAX_DEATHS) {
             calls.stop(message);
         } else if (message.attempt() != Attempt.FIRST) {
             scanAfterFailure(message.attempt()).request(message.key());

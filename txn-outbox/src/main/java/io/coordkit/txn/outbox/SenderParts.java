@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.Framework;
 import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.Suspects;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.observe.CoordObserver;
@@ -22,7 +23,7 @@ record SenderParts(
         TimeLimits timeLimits,
         Backoff retry,
         Function<Destination, ShareLimit> concurrency,
-        SuspectTurn suspectTurn) {
+        Suspects suspects) {
 
     /** Whether deliveries may begin. */
     boolean isRunning() {

@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.Framework;
 import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.Suspects;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
@@ -177,7 +178,7 @@ public final class SqlOutbox {
                     new TimeLimits(callTimeout),
                     Backoff.forFailures(retryFirst, retryMax),
                     destination -> chosen.orElseGet(() -> defaultConcurrency(destination, lane)),
-                    new SuspectTurn());
+                    new Suspects());
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
             OpenOutbox outbox = new OpenOutbox(tables, lane, parts, transactions, inboxRetention, () -> {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.Suspects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ record Stored(
         long readMillis) {
 
     Attempt attempt() {
-        if (deaths >= Deaths.SUSPECT) {
+        if (deaths >= Suspects.SUSPICIOUS_DEATHS) {
             return Attempt.SUSPECT;
         }
         return failures == 0 ? Attempt.FIRST : Attempt.REPEAT;

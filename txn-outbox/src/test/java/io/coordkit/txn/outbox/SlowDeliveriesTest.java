@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.Suspects;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxEvent;
@@ -63,7 +64,7 @@ class SlowDeliveriesTest extends Deliveries {
     void returnAfterTheInterruptOfAClose_acknowledgesNothing_andCountsNoDeath() throws Exception {
         Outbox outbox = open(quick(pool));
         send(outbox, "mail", "k");
-        Database.run(pool, "UPDATE coordkit_outbox SET claim = " + Deaths.newClaim(Deaths.MOST - 1));
+        Database.run(pool, "UPDATE coordkit_outbox SET claim = " + Deaths.newClaim(Suspects.MAX_DEATHS - 1));
         outbox.deliverTo("mail", message -> {
             arrived.add("began");
             returnAtTheInterrupt();
@@ -72,7 +73,7 @@ class SlowDeliveriesTest extends Deliveries {
         closeAtOnce(outbox);
 
         assertThat(Deaths.before(Database.run(pool, "SELECT claim FROM coordkit_outbox")))
-                .isEqualTo(Deaths.MOST - 1);
+                .isEqualTo(Suspects.MAX_DEATHS - 1);
         open(quick(pool)).deliverTo("mail", message -> arrived.add("attempt " + message.attempt()));
         awaitArrival("attempt 1");
     }

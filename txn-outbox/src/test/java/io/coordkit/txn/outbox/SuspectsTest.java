@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.Suspects;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.internal.StoppedMessages;
 import java.io.IOException;
@@ -33,7 +34,7 @@ class SuspectsTest extends Deliveries {
         outbox.deliverTo("other", receiver);
 
         awaitArrival("suspect");
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(SuspectTurn.FIRST_TURN);
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Suspects.FIRST_TURN);
     }
 
     @Test

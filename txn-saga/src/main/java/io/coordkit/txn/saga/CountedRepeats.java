@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.Suspects;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantBusyException;

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Suspects;
 import io.coordkit.saga.SagaState;
 import io.coordkit.txn.saga.StepNotes.Note;
 import io.coordkit.txn.spi.BranchReply;

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.BackgroundLoop;
+import io.coordkit.internal.Suspects;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.util.ArrayList;

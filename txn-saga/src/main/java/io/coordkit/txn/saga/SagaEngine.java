@@ -7,6 +7,7 @@ import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.Suspects;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Suspects;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.saga.KeyGuarantee;
@@ -92,6 +93,9 @@ final class StepAttempt<I> {
             Thread.interrupted(); // that code may have set the flag, but the pool's thread is not to be stopped
             return engine.store(afterThrow(step, e));
         } finally {
+            if (!outcome.equals("failed")) {
+                SharedPool.answered();
+            }
             engine.reports.called(row, isCompensation, outcome, Duration.ofNanos(System.nanoTime() - began));
         }
     }

@@ -4,8 +4,10 @@ import io.coordkit.CoordException;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
+import io.coordkit.internal.Suspects;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -31,12 +33,12 @@ import org.slf4j.LoggerFactory;
  * without ending the branch. So the other ids there are those of dead processes, or of processes in which the call
  * still runs. With too many of them, the branch is stopped. If one of these calls returns after all, it continues.
  *
- * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a {@link SuspectTurn}, and is
- * counted again only when it has that turn. Thread-safe.
+ * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a turn among the {@link Suspects},
+ * and is counted again only when it has that turn. Thread-safe.
  */
 final class RepeatedEnds {
     /** The first call is not counted, so one more process may have died. */
-    private static final int MAX_DEATHS = 4;
+    private static final int MAX_DEATHS = Suspects.MAX_DEATHS - 1;
 
     private static final Duration MAX_CLOSE = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
@@ -47,7 +49,7 @@ final class RepeatedEnds {
     private final GuardLayout layout;
     private final GuardTable rows;
     private final NotesTable table;
-    private final SuspectTurn turn;
+    private final Suspects suspects = new Suspects();
     private final Threads threads;
 
     private enum Admission {
@@ -62,7 +64,7 @@ final class RepeatedEnds {
         this.layout = layout;
         this.rows = new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
         this.table = new NotesTable(layout);
-        this.turn = new SuspectTurn(runtime.scheduler());
+
         this.threads = runtime.client().threads();
     }
 
@@ -71,18 +73,24 @@ final class RepeatedEnds {
         boolean isEnd = call.operation() == Operation.CONFIRM || call.operation() == Operation.CANCEL;
         // After a takeover, attempts count from 1 again.
         boolean isRepeat = call.attempt() > 1 || call.epoch() > 1;
-        return isEnd && isRepeat && layout.hasNotes() ? repeat(call, work, false) : work.get();
+        return isEnd && isRepeat && layout.hasNotes() ? repeat(call, work) : work.get();
     }
 
-    private TryReply repeat(BranchCall call, Supplier<TryReply> work, boolean hasTurn) {
-        return switch (database.run(call, sql -> admit(sql, call, hasTurn))) {
-            case UNCOUNTED -> work.get();
-            case COUNTED -> counted(call, work);
-            case NEEDS_TURN -> turn.run(call, () -> repeat(call, work, true));
-        };
+    private TryReply repeat(BranchCall call, Supplier<TryReply> work) {
+        try {
+            return switch (database.run(call, sql -> admit(sql, call))) {
+                case UNCOUNTED -> work.get();
+                case COUNTED -> counted(call, work);
+                case NEEDS_TURN ->
+                    throw new ParticipantBusyException(
+                            call + " waits for its turn, because it has not returned in another process", null);
+            };
+        } finally {
+            suspects.leave(call);
+        }
     }
 
-    private Admission admit(Statements sql, BranchCall call, boolean hasTurn) throws SQLException {
+    private Admission admit(Statements sql, BranchCall call) throws SQLException {
         GuardRow row = rows.find(sql, call).orElse(null);
         if (row == null
                 || row.state() != State.TRIED
@@ -98,7 +106,7 @@ final class RepeatedEnds {
             table.store(sql, BranchKey.of(call), State.TRY_IN_DOUBT, notes);
             return Admission.UNCOUNTED;
         }
-        if (!notes.runners.isEmpty() && !hasTurn) {
+        if (!suspects.admit(call, notes.runners.size() + 1)) {
             return Admission.NEEDS_TURN;
         }
         notes.runners.add(process);

@@ -144,10 +144,10 @@ final class RepeatedRuns implements AutoCloseable {
 
     private void run(int log, List<Step> path, SimulatedProcess by) {
         story.append("\n log ").append(log).append(": ").append(path);
-        
+
         Tcc tcc = coordinator(by.around(TxnLog.class, logs.get(log)), by.wire(services.endpoint(), operation -> false));
         process = by; // only now, because a late call of an earlier run could kill it during its start
-FutureTask<Outcome<List<String>>> outcome =
+        FutureTask<Outcome<List<String>>> outcome =
                 new FutureTask<>(() -> tcc.begin(GID).run(tx -> follow(path, tx)));
         runs.add(new Run(logs.get(log), by, outcome));
         Thread caller = new Thread(outcome, "caller");
