@@ -159,7 +159,7 @@ final class RoundTrip {
         if (sent.getClass() == read.getClass() && (sent instanceof Enum || hasNanos(sent))) {
             return false;
         }
-        if (sent instanceof Date date && read.getClass() == Date.class && read.equals(date)) {
+        if (sent instanceof Date date && read.getClass() == Date.class && ((Date) read).compareTo(date) == 0) {
             return true; // JDBC returns subclasses, which Jackson 2 writes in other ways
         }
         // Of the objects that cannot be written, a time has data, and a lock or a function has none.

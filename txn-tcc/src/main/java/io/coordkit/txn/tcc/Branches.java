@@ -40,5 +40,10 @@ interface Branches extends AutoCloseable {
         default boolean runsInTransaction() {
             return true;
         }
+
+        /** Whether every try can run under locks. */
+        default boolean allowsLocks() {
+            return runsInTransaction();
+        }
     }
 }

@@ -174,7 +174,7 @@ public final class GuardedParticipantBuilder<P> {
      */
     public GuardedParticipantBuilder<P> locking(
             LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
-        if (!opener.runsInTransaction()) {
+        if (!opener.allowsLocks()) {
             throw new ConfigurationException("Participant '" + name + "' calls an outside service, so it cannot use"
                     + " locking(...): a lock does not stop a late call. Take the locks in another participant");
         }
