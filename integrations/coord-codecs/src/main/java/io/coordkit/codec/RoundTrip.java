@@ -147,6 +147,7 @@ final class RoundTrip {
                 .toList();
     }
 
+    @SuppressWarnings("JavaUtilDate") // applications use it
     private boolean sameWhenWritten(Object sent, Object read) {
         if (sent instanceof Throwable failure && read instanceof Throwable other) { // stack traces are not exact
             return Objects.equals(failure.getMessage(), other.getMessage());
@@ -159,7 +160,7 @@ final class RoundTrip {
         if (sent.getClass() == read.getClass() && (sent instanceof Enum || hasNanos(sent))) {
             return false;
         }
-        if (sent instanceof Date date && read.getClass() == Date.class && ((Date) read).compareTo(date) == 0) {
+        if (sent instanceof Date date && read.getClass() == Date.class && ((Date) read).getTime() == date.getTime()) {
             return true; // JDBC returns subclasses, which Jackson 2 writes in other ways
         }
         // Of the objects that cannot be written, a time has data, and a lock or a function has none.

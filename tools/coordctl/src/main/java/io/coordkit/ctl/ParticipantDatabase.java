@@ -58,6 +58,8 @@ final class ParticipantDatabase {
 
     private static Optional<Supplier<List<BranchAdmin>>> open(
             Invocation call, Settings settings, String key, Optional<String> address) {
+        Optional<String> ownSchema =
+                call.application().has(PART) ? call.application().part(PART).text("schema") : Optional.empty();
         return address.filter(url -> url.startsWith("jdbc:"))
                 .map(url -> new AdminDatabase<>(
                         call,
@@ -65,6 +67,7 @@ final class ParticipantDatabase {
                         settings,
                         key,
                         url,
-                        (source, schema) -> GuardedParticipant.openAdmins(source, schema.orElse(null))));
+                        (source, schema) -> GuardedParticipant.openAdmins(
+                                source, ownSchema.or(() -> schema).orElse(null))));
     }
 }

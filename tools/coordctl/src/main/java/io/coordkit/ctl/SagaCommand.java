@@ -114,8 +114,7 @@ final class SagaCommand {
 
         @Option(
                 names = "--checked",
-                description =
-                        "Repeat a call that you have checked and undone. Needs one id and --reason. Prefer saga settle.")
+                description = "Say that the call has no effect. Needs one id and --reason. Prefer saga settle.")
         private boolean checked;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why. The saga keeps it with your name.")

@@ -149,6 +149,8 @@ class SagaAdviceTest {
         follow(WHAT);
         assertThat(awaitListed()).contains("server error");
         follow("if that cannot help");
+        ctl("saga retry --name order");
+        assertThat(show().changes()).last().returns("stop", SagaDetails.Change::action);
         follow(NO_EFFECT);
 
         awaitListed();

@@ -8,6 +8,9 @@ import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,9 @@ final class CountedRepeats {
     private final GuardTable table;
     private final Suspects suspects = new Suspects();
 
+    /** The counts of repeats that have returned, but that could not be deleted. They are no deaths. */
+    private final Set<List<String>> outdated = ConcurrentHashMap.newKeySet();
+
     CountedRepeats(Lane database, GuardTable table) {
         this.database = database;
         this.table = table;
@@ -35,9 +41,17 @@ final class CountedRepeats {
     /** @param operation separates the count of an action from that of its compensation */
     TryReply run(SagaCall call, String operation, Supplier<TryReply> work) {
         if (!call.isRepeat()) {
-            return work.get();
+            try {
+                return work.get();
+            } catch (CoordException e) { // after an operator's retry, this shows that the call no longer kills
+                forget(call, counter(call, operation));
+                throw e;
+            }
         }
-        String counter = operation + " " + SagaPlan.hash(call.step()).substring(0, 32);
+        String counter = counter(call, operation);
+        if (outdated.contains(List.of(call.run(), counter))) {
+            delete(call, counter);
+        }
         int deaths = 1 + database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.repeats(sql, call, counter));
         if (deaths >= Suspects.MAX_DEATHS) {
             return GuardRow.refuse(
@@ -54,9 +68,19 @@ final class CountedRepeats {
         }
     }
 
+    private static String counter(SagaCall call, String operation) {
+        return operation + " " + SagaPlan.hash(call.step()).substring(0, 32);
+    }
+
+    private void delete(SagaCall call, String counter) {
+        outdated.add(List.of(call.run(), counter));
+        database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.forgetRepeats(sql, call, counter));
+        outdated.remove(List.of(call.run(), counter));
+    }
+
     private void forget(SagaCall call, String counter) {
         try {
-            database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.forgetRepeats(sql, call, counter));
+            delete(call, counter);
         } catch (CoordException e) { // the call's own outcome matters more
             log.debug("{}: the count of repeats stays until the next one returns", call, e);
         } finally {

@@ -114,7 +114,9 @@ final class SagaChange {
         after.state = SagaState.COMPENSATING;
         after.cause = cause;
         after.reason = reason.substring(0, Math.min(reason.length(), MAX_REASON));
-        if (after.isInDoubt || (mayTakeEffect && isHeld())) {
+        boolean isStopped =
+                after.attention == SagaRow.Attention.STOPPED && after.current().role() == StepList.Role.STEP;
+        if (after.isInDoubt || isStopped || (mayTakeEffect && isHeld())) {
             return this; // An operator may be working on this step by hand, so the saga still needs attention.
         }
         if (after.attention == SagaRow.Attention.LATE_SUCCESS) {
@@ -129,6 +131,7 @@ final class SagaChange {
     }
 
     SagaChange failed(String error) {
+        note(Note.DEATHS, 0); // the process has survived this call
         after.attempts++;
         after.lastError = error;
         return this;

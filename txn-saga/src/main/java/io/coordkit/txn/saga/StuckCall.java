@@ -31,7 +31,8 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
 
     private Optional<String> objection(boolean tookEffect) {
         if (isLate()) {
-            return Optional.of("A call has succeeded late. Undo it, and settle it as having no effect")
+            return Optional.of("A call has succeeded late. Undo it, unless it is the only effect and you have reported"
+                            + " that effect. Then settle it as having no effect")
                     .filter(text -> tookEffect);
         }
         if (tookEffect || !isRemote() || row.isReported()) {
@@ -72,8 +73,17 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
         return switch (row.attention) {
             case KEY_FORGOTTEN, IN_DOUBT -> settle(false, null);
             case LATE_SUCCESS -> throw new IllegalStateException(row + " has a late call, which you must settle first");
-            default -> new SagaChange(row).resume();
+            default -> (isAbortedBeforeItsCall() ? new SagaChange(row).undone() : new SagaChange(row)).resume();
         };
+    }
+
+    /** Only a stop keeps a saga at such a step. An outside action must not begin just to be undone. */
+    private boolean isAbortedBeforeItsCall() {
+        return row.attention == Attention.STOPPED
+                && isOutside()
+                && row.isCompensating()
+                && row.stepNo >= row.done
+                && !row.isCalled();
     }
 
     SagaChange settle(boolean tookEffect, byte @Nullable [] result) {

@@ -8,14 +8,17 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
+import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -165,5 +168,26 @@ class DeathsTest extends StuckSagas {
         isRepaired.set(true);
         retry();
         awaitEnd(SagaState.COMPENSATED);
+    }
+
+    @Test
+    void failuresOfAParticipantsDatabase_areNoDeaths() {
+        AtomicBoolean isDown = new AtomicBoolean();
+        AtomicInteger failures = new AtomicInteger(6);
+        GuardedSagaParticipant.Action<String, Void> work = (step, request) -> {
+            isDown.set(failures.getAndDecrement() > 0);
+            return null;
+        };
+        SagaCall repeat =
+                SagaCall.of(id, "pay", id, "order", "bank", Instant.now()).withRepeat(true);
+
+        try (SagaEndpoint bank =
+                GuardedSagaParticipant.irreversible(until(isDown), BANK, work).open()) {
+            while (failures.get() > 0) {
+                assertThat(bank.act(repeat)).failsWithin(LONG);
+                isDown.set(false);
+            }
+            assertThat(bank.act(repeat)).succeedsWithin(LONG).returns(new BranchReply.Done(), TryReply::reply);
+        }
     }
 }

@@ -106,6 +106,20 @@ class SettlingTest extends StuckSagas {
     }
 
     @Test
+    void aStoppedLocalStep_outlastsACancellation_soItsWorkByHandIsCompensated() throws SQLException {
+        SagaRun run = start(quick().maxAttempts(1), empty.step(failing), "");
+        awaitAttention();
+        stop();
+        assertThat(run.cancel("not wanted")).isTrue();
+
+        assertThat(admin().settle(id, show().revision(), Codec.text().write("R7"), "ann", "by hand"))
+                .isTrue();
+
+        awaitEnd(SagaState.COMPENSATED);
+        assertThat(DATABASE.effects(id)).containsExactly("undo R7");
+    }
+
+    @Test
     void aPivotWithoutEffect_staysBegun() {
         SqlSagas.Builder oneCall = quick().permits(1);
         SagaRun run = start(oneCall, empty.pivot(charge), "");

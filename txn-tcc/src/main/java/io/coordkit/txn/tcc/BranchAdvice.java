@@ -60,7 +60,8 @@ final class BranchAdvice {
             return List.of();
         }
         String first = branch.notes().failures > 0
-                ? "Remove the cause of the last error. The next repeat then ends the branch"
+                ? "Remove the cause of the last error. The next repeat then ends the branch. If its coordinator has"
+                        + " given up, retry the transaction too"
                 : "Start the participant with asks(...) for the log '" + branch.home()
                         + "', and a coordinator of that log. The branch then ends as the log says";
         return branch.canStop()

@@ -84,10 +84,10 @@ record StoredBranch(
         return isAtTry() && answer == OutsideTable.UNKNOWN;
     }
 
-    /** Includes the columns that earlier releases change, because these leave the notes alone. */
+    /** Includes the columns that earlier releases change, because these leave the notes alone. It differs by branch. */
     @Override
     public String revision() {
-        return notes.revision + "." + stored.code + answer + decision.code;
+        return notes.revision + "." + stored.code + answer + decision.code + "." + Integer.toHexString(id().hashCode());
     }
 
     @Override

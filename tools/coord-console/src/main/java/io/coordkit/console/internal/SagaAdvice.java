@@ -16,7 +16,10 @@ final class SagaAdvice {
         Map<String, String> advice = new LinkedHashMap<>();
         SagaDetails.Call call = saga.stoppedCall().orElse(null);
         if (saga.needsAttention() && saga.isRetrySafe()) {
-            advice.put(WHAT, "Remove the cause, then run: " + TxnCommands.saga("retry", saga.id()));
+            advice.put(
+                    WHAT,
+                    (isStopped(saga) ? "Only if nobody has done the work by hand. " : "")
+                            + "Remove the cause, then run: " + TxnCommands.saga("retry", saga.id()));
         } else if (!saga.needsAttention() && !saga.state().isFinished()) {
             advice.put(
                     WHAT,
@@ -48,17 +51,29 @@ final class SagaAdvice {
         String check = "Wait until the " + (call.isCompensation() ? "compensation" : "action") + " of step '"
                 + saga.step().orElse("") + "' no longer runs, and check its effects"
                 + (call.key().isEmpty() ? "" : ", for key " + call.key());
+        if (!call.isCompensation() && !saga.abortCause().isEmpty()) {
+            check += ". The saga compensates an action that took effect. So if you undo it by hand, it has no effect";
+        }
         return mayResume(saga)
-                ? check + ". An abort would resume the saga. So before any work by hand, stop it and look here again: "
+                ? check + ". An abort or a retry would resume the saga. So before"
+                        + " any work by hand, stop it and look here again: "
                         + stop(saga)
                 : check;
     }
 
-    /** Whether a deadline or a cancellation could still let a saga that needs attention make a call. */
+    /** Whether a deadline, a cancellation or a retry of many sagas could let this one make a call. */
     static boolean mayResume(SagaDetails saga) {
-        boolean isStopped = !saga.changes().isEmpty()
-                && saga.changes().get(saga.changes().size() - 1).action().equals(Settling.STOP);
-        return saga.isRetrySafe() && saga.isCancellable() && !isStopped;
+        return saga.isRetrySafe() && !isStopped(saga);
+    }
+
+    /** A stop outlasts a cancellation. */
+    static boolean isStopped(SagaDetails saga) {
+        return saga.needsAttention()
+                && saga.changes().stream()
+                        .map(SagaDetails.Change::action)
+                        .filter(action -> !action.equals(SagaSection.CANCEL))
+                        .reduce("", (earlier, later) -> later)
+                        .equals(Settling.STOP);
     }
 
     private static String stop(SagaDetails saga) {

@@ -22,6 +22,9 @@ public final class SagaSection implements Section {
     public static final String CANCEL = "cancel";
     public static final String ABANDON = "abandon";
 
+    /** The retry of a stopped saga. It is never done for many at once, because an operator may be doing their work. */
+    static final String RESUME = "resume";
+
     /** The admin knows best why it refuses one of these. */
     private static final List<String> CHECKED_BY_ADMIN =
             List.of(RETRY_CHECKED, Settling.STOP, Settling.TOOK_EFFECT, Settling.NO_EFFECT);
@@ -77,9 +80,11 @@ public final class SagaSection implements Section {
         return List.of(
                 new Action(RETRY, "Retry", "A process repeats the current action or compensation.", true),
                 Settling.stop(),
+                new Action(RESUME, "Resume", "Repeats the stopped call. If you have done its work, settle it.", false),
                 Settling.tookEffect("The saga continues after the call that its details name."),
                 Settling.noEffect(
-                        "If the saga still needs the call that its details name, it repeats it with a new key."),
+                        "If the saga still needs the call that its details name, it repeats it with a new key."
+                                + " After a late success, this only says that no surplus effect remains."),
                 new Action(CANCEL, "Cancel the saga", "Aborts the saga. A process then compensates its steps.", false),
                 new Action(
                         ABANDON,
@@ -165,6 +170,12 @@ public final class SagaSection implements Section {
         }
         // A check does no harm, so it is also accepted where none is needed.
         String action = order.action().equals(RETRY_CHECKED) && saga.isRetrySafe() ? RETRY : order.action();
+        if (action.equals(RETRY) && SagaViews.actions(saga).contains(RESUME)) {
+            if (!order.seen().isEmpty()) { // the order comes from a list
+                return result(Kind.REFUSED, id, "was stopped by an operator. See: " + TxnCommands.saga("show", id));
+            }
+            action = RESUME;
+        }
         if (!CHECKED_BY_ADMIN.contains(action) && !SagaViews.actions(saga).contains(action)) {
             return result(Kind.REFUSED, id, refusal(saga, action));
         }
@@ -216,7 +227,7 @@ public final class SagaSection implements Section {
             return state + ", and cannot be changed";
         }
         return switch (action) {
-            case RETRY ->
+            case RETRY, RESUME ->
                 saga.isRetrySafe()
                         ? state + ", and needs no retry"
                         : "was not retried, because you must check and settle its call. See: "

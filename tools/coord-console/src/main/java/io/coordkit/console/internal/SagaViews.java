@@ -66,7 +66,7 @@ final class SagaViews {
         }
         if (!saga.state().isFinished()) {
             if (saga.isRetrySafe() && (saga.needsAttention() || saga.attempts() > 0)) {
-                actions.add(SagaSection.RETRY);
+                actions.add(SagaAdvice.isStopped(saga) ? SagaSection.RESUME : SagaSection.RETRY);
             }
             if (!saga.needsAttention() || SagaAdvice.mayResume(saga)) {
                 actions.add(Settling.STOP);
