@@ -31,7 +31,14 @@ class MalformedRequestTest {
                     headers.put(name, "1 2");
                     assertRefused(answer(headers, request.body()), name + " is malformed");
                     headers.remove(name);
-                    assertRefused(answer(headers, request.body()), name + " is missing");
+                    boolean isOptional = request.header(Wire.OPERATION).equals(Wire.INQUIRE)
+                            && List.of(Wire.PARTICIPANT, Wire.PAYLOAD_HASH).contains(name);
+                    if (isOptional) {
+                        assertThat(answer(headers, request.body()).status()).isEqualTo(200);
+                        service.received.clear();
+                    } else {
+                        assertRefused(answer(headers, request.body()), name + " is missing");
+                    }
                 }
             }
         }
