@@ -7,10 +7,13 @@ import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.Tcc;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,6 +98,23 @@ class StepCodecsTest {
             send(after, "b", Operation.CANCEL);
         }
         assertThat(ended).containsExactly("a result", "b result");
+    }
+
+    @Test
+    void aResultThatWouldChangeForItsCaller_abortsTheTransaction() throws InterruptedException {
+        ParticipantType<String, String> ofCaller = ParticipantType.of("payments", Codec.text(), new OnlyStored());
+        try (GuardedParticipant participant = local(PaymentSteps.TYPE);
+                TxnLog log = SqlTxnLog.using(pool);
+                Tcc tcc = TccCoordinator.builder()
+                        .log(log)
+                        .participant("payments", participant)
+                        .open()) {
+            assertThat(tcc.begin("order")
+                            .timeout(Duration.ofMinutes(1))
+                            .run(tx -> tx.call(ofCaller, "a"))
+                            .toString())
+                    .contains("Aborted", "cannot be read");
+        }
     }
 
     /** Reads every text, but refuses it as a new value. */
