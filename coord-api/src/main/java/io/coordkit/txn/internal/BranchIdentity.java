@@ -54,10 +54,14 @@ public record BranchIdentity(
     }
 
     public static BranchIdentity of(BranchCall call) {
+        return withoutRequest(call).withRequest(call.payload().sha256());
+    }
+
+    /** Saves the hash, which {@link Difference#isForeign} does not need. */
+    public static BranchIdentity withoutRequest(BranchCall call) {
         return of(call.gid(), call.branch())
                 .inLog(call.origin().home(), call.origin().coordinator())
-                .sentTo(call.participant())
-                .withRequest(call.payload().sha256());
+                .sentTo(call.participant());
     }
 
     /** Leaves the log unknown, because a log answers only inquiries about its own transactions. */
@@ -121,7 +125,7 @@ public record BranchIdentity(
     public BranchReply.Refused refuse(BranchCall call, Difference difference) {
         String why = switch (difference) {
             case LOG ->
-                "comes from log " + of(call).log() + ", but log " + log()
+                "comes from log " + withoutRequest(call).log() + ", but log " + log()
                         + " has used this gid before. Give the transactions of different logs different gids";
             case PARTICIPANT ->
                 "is about a branch of another participant, " + participant()

@@ -164,6 +164,17 @@ class StuckBranchesTest {
     }
 
     @Test
+    void participantsInASchemaOfTheirOwn_areFoundBesideTheLog() throws Exception {
+        DataSource database = database(Store.POSTGRESQL);
+        TxnShop.execute(pool.getJdbcUrl(), "CREATE SCHEMA payments");
+        provider.failNext(CONFIRM, false);
+        stuck(outside(database).schema("payments"), false);
+        settings.put("coordkit.participants.schema", "payments");
+
+        assertThat(listed("outside").out()).contains("500, stored");
+    }
+
+    @Test
     void aKeyOlderThanDeclared_whichTheProviderStillKnows() throws Exception {
         provider.failNext(CONFIRM, false);
         Coordkit kit = stuck(outside(database(Store.H2)), false);

@@ -61,7 +61,8 @@ final class BranchVotes implements AutoCloseable {
     /** Whether the branch's work is still running, so that the branch has not voted yet. */
     boolean isPending(BranchCall call) {
         Vote vote = pending.get(BranchName.of(call));
-        return vote != null && !vote.branch().compare(BranchIdentity.of(call)).isForeign();
+        return vote != null
+                && !vote.branch().compare(BranchIdentity.withoutRequest(call)).isForeign();
     }
 
     /**

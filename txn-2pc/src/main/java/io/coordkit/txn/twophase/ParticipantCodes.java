@@ -65,7 +65,7 @@ final class ParticipantCodes {
         BranchIdentity found = BranchIdentity.of(xid.gid(), xid.number())
                 .inLog(log, xid.coordinator().toString())
                 .sentTo(sentName(xid));
-        BranchIdentity.Difference difference = found.compare(BranchIdentity.of(call));
+        BranchIdentity.Difference difference = found.compare(BranchIdentity.withoutRequest(call));
         return difference.isForeign() ? Optional.of(found.refuse(call, difference)) : Optional.empty();
     }
 

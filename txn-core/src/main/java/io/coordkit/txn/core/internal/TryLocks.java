@@ -6,11 +6,8 @@ import io.coordkit.internal.Threads;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.spi.TxnOrigin;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,9 +47,7 @@ public final class TryLocks implements AutoCloseable {
     private volatile boolean isClosed;
 
     /** A repeated try shares the answer of the running one. Otherwise it would wait for that one's locks. */
-    private final ConcurrentMap<SameTry, CompletableFuture<TryReply>> running = new ConcurrentHashMap<>();
-
-    private record SameTry(BranchIdentity branch, Operation operation, TxnOrigin origin) {}
+    private final ConcurrentMap<Object, CompletableFuture<TryReply>> running = new ConcurrentHashMap<>();
 
     /** Starts a try on the participant's own threads. */
     @FunctionalInterface
@@ -74,7 +69,7 @@ public final class TryLocks implements AutoCloseable {
 
     /** Runs the try under its locks. Cancelling the result neither stops the try nor releases the locks early. */
     public CompletableFuture<TryReply> around(BranchCall call, LockedTry step) {
-        SameTry key = new SameTry(BranchIdentity.of(call), call.operation(), call.origin());
+        Object key = QueuedCall.of(call).key();
         CompletableFuture<TryReply> reply = new CompletableFuture<>();
         CompletableFuture<TryReply> earlier = running.putIfAbsent(key, reply);
         if (earlier != null) {
