@@ -27,6 +27,7 @@ final class PostgreSqlNotifications implements Notifications {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PROBE_STEP = Duration.ofMillis(50);
     private static final Duration WAIT_FOR_OTHER = Duration.ofMillis(800);
+    private static final int POOLER_ROUNDS = 32;
 
     /** @param tickets separated by spaces; the first one is notified */
     static boolean send(Statements sql, String tickets) throws SQLException {
@@ -37,7 +38,7 @@ final class PostgreSqlNotifications implements Notifications {
     @Override
     public boolean reach(Session session, SqlDatabase others) throws SQLException {
         Optional<DriverTypes.Unwrapped> driver = DriverTypes.unwrap(session.connection(), DRIVER);
-        if (driver.isEmpty() || !keepsItsProcess(session, others)) {
+        if (driver.isEmpty() || !keepsItsProcess(driver.get(), session, others)) {
             return false;
         }
         long probe = ThreadLocalRandom.current().nextLong(Long.MIN_VALUE, 0); // no request has such a ticket
@@ -56,12 +57,29 @@ final class PostgreSqlNotifications implements Notifications {
      * Recognises a pooler that lends the server's processes for one transaction, such as PgBouncer in transaction mode.
      * It gives this connection the next process in turn, or gives another connection the process that was used last. A
      * {@code LISTEN} would stay in some process, because the {@code UNLISTEN} may reach another one.
+     *
+     * <p>While other clients use the pooler, it can pass one round of this check by chance. So the check is repeated,
+     * unless the login has named this process. A pooler invents that number, also if it keeps its sessions.
      */
-    private static boolean keepsItsProcess(Session session, SqlDatabase others) throws SQLException {
+    private static boolean keepsItsProcess(DriverTypes.Unwrapped driver, Session session, SqlDatabase others)
+            throws SQLException {
         int first = process(session);
-        return process(session) == first
-                && soon(others.call(PostgreSqlNotifications::process)) != first
-                && process(session) == first;
+        for (int rounds = first == processAtLogin(driver) ? 1 : POOLER_ROUNDS; rounds > 0; rounds--) {
+            if (process(session) != first
+                    || soon(others.call(PostgreSqlNotifications::process)) == first
+                    || process(session) != first) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int processAtLogin(DriverTypes.Unwrapped driver) throws SQLException {
+        try {
+            return (int) driver.type().getMethod("getBackendPID").invoke(driver.target());
+        } catch (ReflectiveOperationException e) {
+            throw new SQLException("The driver did not return the number of its server process", e);
+        }
     }
 
     /** The probe may hold the pool's last connection. Requests would then time out together with its own call. */
