@@ -97,7 +97,7 @@ final class ParticipantPreparation<P> {
         }
         return threePhase
                 .begin(call)
-                .map(certain -> foreign(call).orElse(certain))
+                .map(certain -> afterOutcome(call, certain))
                 .orElseGet(() -> prepare(call, holds));
     }
 
@@ -186,9 +186,12 @@ final class ParticipantPreparation<P> {
                 .findFirst();
     }
 
-    /** Returns a refusal if another log or participant has prepared or committed the call's gid and number. */
-    private Optional<BranchReply> foreign(BranchCall call) {
-        return guard.preparedOrCommitted(BranchName.of(call)).flatMap(xid -> codes.refusal(xid, call));
+    /** The outcome that is stored for the call's gid and number counts only if the call is about the same branch. */
+    private BranchReply afterOutcome(BranchCall call, BranchReply stored) {
+        Optional<BranchXid> earlier = guard.preparedOrCommitted(BranchName.of(call));
+        return stored instanceof BranchReply.Done
+                ? repeated(call, earlier)
+                : earlier.flatMap(xid -> codes.refusal(xid, call)).orElse(stored);
     }
 
     /**

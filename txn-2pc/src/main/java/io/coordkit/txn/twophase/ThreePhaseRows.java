@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.Divergences;
+import io.coordkit.txn.core.internal.sql.LaterColumns;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.ResultSet;
@@ -16,6 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The table that stores the progress of a participant's branches in three-phase commits. A row changes only if it still
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * method runs in a database transaction of its own. Thread-safe.
  */
 final class ThreePhaseRows {
+    private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     private static final String TABLE = "coordkit_xa_three_phase";
     private static final String ONE = " WHERE gid = ? AND branch = ?";
     /** Selects branches that have not committed or rolled back by themselves. */
@@ -38,6 +42,7 @@ final class ThreePhaseRows {
 
     private final OpenDatabase database;
     private final Table table;
+    private final boolean hasSentName;
 
     /** An expression for the time by the database's clock. */
     private final String now;
@@ -103,16 +108,29 @@ final class ThreePhaseRows {
         }
     }
 
-    private ThreePhaseRows(OpenDatabase database, Table table, String now) {
+    private ThreePhaseRows(OpenDatabase database, Table table, boolean hasSentName, String now) {
         this.database = database;
         this.table = table;
+        this.hasSentName = hasSentName;
         this.now = now;
     }
 
     static ThreePhaseRows open(OpenDatabase database) throws SQLException {
+        Table table = database.table(TABLE);
+        Optional<LaterColumns.Missing> missing =
+                database.ask(sql -> LaterColumns.add(sql, table, ThreePhaseRows.class));
+        missing.ifPresent(column -> log.warn(
+                "Database '{}': table {} lacks the column sent_name. If a gid runs again with other participants, the"
+                        + " report about a branch that has ended by itself can be wrong. The column could not be"
+                        + " added: {}. Run this statement, then restart: {}",
+                database.name(),
+                table.shown(),
+                column.reason(),
+                column.statement()));
         return new ThreePhaseRows(
                 database,
-                database.table(TABLE),
+                table,
+                missing.isEmpty(),
                 database.ask(sql -> sql.dialect().nowMillis()));
     }
 
@@ -184,7 +202,7 @@ final class ThreePhaseRows {
      * and its transaction is undecided.
      */
     boolean preCommit(BranchName name) {
-        return ask(sql -> changeState(sql, name, State.CAN_COMMIT, State.PRE_COMMITTED, ""));
+        return ask(sql -> changeState(sql, name, State.CAN_COMMIT, State.PRE_COMMITTED, "", ""));
     }
 
     /**
@@ -212,14 +230,18 @@ final class ThreePhaseRows {
     boolean endAlone(Inquiry inquiry, State from, Duration silence) {
         String condition = " AND deadline_ms = " + inquiry.origin().deadline().toEpochMilli() + " AND deadline_ms < "
                 + now + " AND changed_ms <= " + now + " - " + silence.toMillis();
-        return ask(sql -> changeState(sql, BranchName.of(inquiry), from, from.alone(), condition));
+        return ask(
+                sql -> changeState(sql, BranchName.of(inquiry), from, from.alone(), condition, inquiry.participant()));
     }
 
-    private boolean changeState(Statements sql, BranchName name, State from, State to, String condition)
+    /** @param sentName is stored too, unless it is empty */
+    private boolean changeState(
+            Statements sql, BranchName name, State from, State to, String condition, String sentName)
             throws SQLException {
-        String update = "UPDATE " + table + " SET state = ?, changed_ms = " + now + ONE
-                + " AND state = ? AND decided IS NULL" + condition;
-        return sql.update(update, to.code, key(name), from.code) == 1;
+        List<String> names = hasSentName && !sentName.isEmpty() ? List.of(sentName) : List.of();
+        String update = "UPDATE " + table + " SET state = ?, changed_ms = " + now
+                + (names.isEmpty() ? "" : ", sent_name = ?") + ONE + " AND state = ? AND decided IS NULL" + condition;
+        return sql.update(update, to.code, names, key(name), from.code) == 1;
     }
 
     /**
@@ -290,20 +312,22 @@ final class ThreePhaseRows {
     List<Inquiry> withoutDecision() {
         String query = "SELECT * FROM " + table + " WHERE state IN ('Y', 'N') AND decided IS NULL ORDER BY "
                 + database.server().randomOrder() + " LIMIT " + AT_ONCE;
-        return ask(sql -> sql.list(ThreePhaseRows::inquiry, query));
+        return ask(sql -> sql.list(this::inquiry, query));
     }
 
-    private static Inquiry inquiry(ResultSet row) throws SQLException {
+    private Inquiry inquiry(ResultSet row) throws SQLException {
         Instant deadline = Instant.ofEpochMilli(row.getLong("deadline_ms"));
         boolean committed = State.of(row.getString("state")).isCommit();
+        String sentName = hasSentName ? row.getString("sent_name") : null;
         return new Inquiry(
-                row.getString("gid"),
-                row.getString("branch"),
-                new TxnOrigin(
-                        row.getString("home"),
-                        row.getString("coordinator"),
-                        Divergences.reportingEpoch(committed),
-                        deadline));
+                        row.getString("gid"),
+                        row.getString("branch"),
+                        new TxnOrigin(
+                                row.getString("home"),
+                                row.getString("coordinator"),
+                                Divergences.reportingEpoch(committed),
+                                deadline))
+                .about(sentName == null ? "" : sentName, "");
     }
 
     /** The branches that have committed or rolled back by themselves, the latest first. */

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A participant that prepares its work in a database of its own: the rules X20 to X43, X46 to X48, X50, X53,
@@ -997,6 +998,37 @@ abstract class XaParticipantContract {
 
         await("it is rolled back", () -> prepared() == 0);
         assertThat(askedAs).containsOnly("wallet-1209");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void X60_whatEndedAlone_asksWithTheSentName_afterARestart(boolean committed) throws Exception {
+        leftAlone(committed).close();
+        outcome = new InquiryReply.Cancel(1, "another run has committed");
+        reachable = true;
+        XaParticipant<String> restarted = openForThreePhases();
+
+        await("it knows", () -> restarted.endedAlone(1).get(0).decided() != null);
+        assertThat(askedAs).containsOnly("shop");
+    }
+
+    @Test
+    void X60_onAnOldTable_aBranchStillEndsAlone_andLearnsTheDecision() throws Exception {
+        openForThreePhases().close();
+        execute("ALTER TABLE coordkit_xa_three_phase DROP COLUMN sent_name");
+        XaParticipant<String> upgraded = leftAlone(true);
+        outcome = new InquiryReply.Cancel(1, "aborted");
+        reachable = true;
+
+        await("it knows", () -> upgraded.endedAlone(1).get(0).isContradicted());
+    }
+
+    @Test
+    void X46_whatCommittedAlone_isNoVoteForAnotherPayload() throws Exception {
+        XaParticipant<String> participant = leftAlone(true);
+
+        assertThat(codeOf(ask(participant, Operation.CAN_COMMIT, "b", 1))).isEqualTo(BranchReply.Code.PAYLOAD_MISMATCH);
+        assertThat(ask(participant, Operation.CAN_COMMIT, "a", 1)).isEqualTo(new BranchReply.Done());
     }
 
     @Test

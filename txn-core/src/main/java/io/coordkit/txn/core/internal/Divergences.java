@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.Decision;
@@ -50,7 +51,7 @@ public final class Divergences {
                 ? answer instanceof InquiryReply.Cancel
                 : inquiry.origin().epoch() == ROLLED_BACK_ALONE && answer instanceof InquiryReply.Confirm;
         if (contradicted) {
-            list(log, inquiry.gid(), inquiry.branch(), answer instanceof InquiryReply.Cancel);
+            list(log, BranchIdentity.of(inquiry), answer instanceof InquiryReply.Cancel);
         }
     }
 
@@ -59,16 +60,20 @@ public final class Divergences {
      *
      * @param committed true if the branch has committed, false if it has rolled back
      */
-    public static void list(TxnLog log, String gid, String branch, boolean committed) {
+    public static void list(TxnLog log, BranchIdentity identity, boolean committed) {
+        String gid = identity.gid();
+        String branch = identity.number();
         Optional<TxnRecord> transaction = log.find(gid);
-        if (transaction.isEmpty() || (transaction.get().includes(branch) && showsFailures(log, gid))) {
+        if (transaction.isEmpty()
+                || (!identity.compareWithDecided(transaction.get()).isForeign() && showsFailures(log, gid))) {
             return;
         }
         String own = gid(gid, branch);
-        String text =
-                "Branch " + branch + " of transaction '" + gid + "' has " + (committed ? "committed" : "rolled back")
-                        + " by itself, against the decision. Correct the data by hand, then run: "
-                        + TxnCommands.force(own, false);
+        String participant = identity.sentName().isEmpty() ? "" : " (" + identity.sentName() + ")";
+        String text = "Branch " + branch + participant + " of transaction '" + gid + "' has "
+                + (committed ? "committed" : "rolled back")
+                + " by itself, against the decision. Correct the data by hand, then run: "
+                + TxnCommands.force(own, false);
         TxnProposal entry = new TxnProposal(
                 own,
                 Decision.abort(text),
