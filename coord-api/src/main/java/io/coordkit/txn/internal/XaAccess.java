@@ -27,6 +27,8 @@ public interface XaAccess {
      *
      * @param database a database on whose server the branch is
      * @param branch the id by which the log knows the branch
+     * @param participant the coordinator's name for the participant that has prepared the branch; empty if the name is
+     *     unknown; null if a coordinator has prepared it
      * @param otherLog the name of the log that decides, if this log is not known to be that one; otherwise empty
      * @param age how long ago this process first found the branch; null if unknown
      */
@@ -34,6 +36,7 @@ public interface XaAccess {
             String database,
             String gid,
             String branch,
+            @Nullable String participant,
             String coordinator,
             Instant deadline,
             String otherLog,

@@ -14,11 +14,13 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +42,15 @@ final class TxnShop implements BranchEndpoint {
     /** The acknowledged calls of the second phase, such as {@code CONFIRM order-1 stock}. */
     final Set<String> done = ConcurrentHashMap.newKeySet();
 
+    /** The calls of the second phase that have failed, in the same form. */
+    final Set<String> failed = ConcurrentHashMap.newKeySet();
+    /** The origin of the first call. */
+    final CompletableFuture<TxnOrigin> origin = new CompletableFuture<>();
     /** The votes of the participant "slow". */
     final CompletableFuture<BranchReply> vote = new CompletableFuture<>();
 
     final Map<String, String> settings = new HashMap<>();
+    final List<String> registered = new ArrayList<>(List.of("stock", "bank", "slow"));
 
     /** The kinds of databases. */
     enum Store {
@@ -77,7 +84,7 @@ final class TxnShop implements BranchEndpoint {
         Map<String, String> all = new HashMap<>(settings);
         for (String part : List.of("coordkit.tcc.", "coordkit.two-phase.")) {
             if (settings.containsKey(part + "log")) {
-                List.of("stock", "bank", "slow").forEach(name -> all.put(part + "participants." + name, "app:shop"));
+                registered.forEach(name -> all.put(part + "participants." + name, "app:shop"));
                 Map.of("max-attempts", "2", "retry-first", "PT0.01S", "lease", "PT9S", "call-timeout", "PT2M")
                         .forEach((key, value) -> all.putIfAbsent(part + key, value));
             }
@@ -89,15 +96,34 @@ final class TxnShop implements BranchEndpoint {
         return Ctl.with(settings, arguments);
     }
 
+    /** Runs the command at the end of this advice. */
+    void follow(String advice) {
+        ctl(advice.replaceFirst(".*: coordctl ", "").split(" ", -1)).expect(Exit.DONE);
+    }
+
+    /** Returns one field of {@code txn show}. */
+    String shown(String gid, String field) {
+        return values(ctl("txn", "show", gid, "-o", "json").expect(Exit.DONE), field)
+                .get(0);
+    }
+
+    /** Returns the gids that {@code txn ls} lists for this state. */
+    List<String> listed(String state) {
+        return values(ctl("txn", "ls", "--state", state, "-o", "json").expect(Exit.DONE), "gid");
+    }
+
     @Override
     public CompletionStage<BranchReply> call(BranchCall call) {
+        origin.complete(call.origin());
         if (call.operation() == Operation.TRY) {
             return call.participant().equals("slow") ? vote : CompletableFuture.completedStage(new BranchReply.Done());
         }
+        String text = call.operation() + " " + call.gid() + " " + call.participant();
         if (down.contains(call.participant())) {
+            failed.add(text);
             return CompletableFuture.failedStage(new IllegalStateException("no answer from db://app:hush@host"));
         }
-        done.add(call.operation() + " " + call.gid() + " " + call.participant());
+        done.add(text);
         return CompletableFuture.completedStage(new BranchReply.Done());
     }
 

@@ -23,6 +23,7 @@ record LiveDatabases(List<InDoubtScan> scans, @Nullable OnePhase onePhase) imple
                         each.database(),
                         each.gid(),
                         each.branch(),
+                        null,
                         each.coordinator(),
                         each.deadline(),
                         "",

@@ -11,11 +11,13 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.XaAccess;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +56,9 @@ record OutsideDatabases(List<Database> databases, String home, LogAccess log) im
      * What a database's server lists.
      *
      * @param coordinators the owner in the ids of this log's coordinators in this database; empty if there is none
+     * @param sentNames the coordinators' names for this database's participants, for the branches that have one
      */
-    private record Found(List<BranchXid> branches, Optional<String> coordinators) {}
+    private record Found(List<BranchXid> branches, Optional<String> coordinators, Map<BranchXid, String> sentNames) {}
 
     @Override
     public Listing prepared() {
@@ -68,10 +71,11 @@ record OutsideDatabases(List<Database> databases, String home, LogAccess log) im
                 // MySQL lists the branches of all databases of its server. The owner tells which database has a branch.
                 for (BranchXid xid : found.branches()) {
                     if (found.coordinators().equals(Optional.of(xid.owner()))) {
-                        branches.put(xid, prepared(database, xid, xid.branch(), ""));
-                    } else {
+                        branches.put(xid, prepared(database, xid, null, ""));
+                    } else if (found.sentNames().containsKey(xid) || !branches.containsKey(xid)) {
                         String other = isOfParticipant(xid, identity) ? "" : xid.home();
-                        branches.putIfAbsent(xid, prepared(database, xid, xid.number(), other));
+                        branches.put(
+                                xid, prepared(database, xid, found.sentNames().getOrDefault(xid, ""), other));
                     }
                 }
             } catch (CoordException e) {
@@ -84,11 +88,27 @@ record OutsideDatabases(List<Database> databases, String home, LogAccess log) im
     private static Found list(Database database, XaSession session, String identity) throws SQLException, XAException {
         XaServer server = XaServer.of(session, database.reading());
         Optional<Table> names = database.table(session, ResourceName.TABLE);
+        List<BranchXid> branches = server.inDoubt(session);
+        if (names.isEmpty()) {
+            return new Found(branches, Optional.empty(), Map.of());
+        }
+        Optional<String> schema = server.schemaName(session);
         return new Found(
-                server.inDoubt(session),
-                names.isEmpty()
-                        ? Optional.empty()
-                        : new ResourceName(names.get(), server.schemaName(session), identity).storedOwner(session));
+                branches,
+                new ResourceName(names.get(), schema, identity).storedOwner(session),
+                sentNames(session, new ResourceName(names.get(), schema, XaParticipant.USER), branches));
+    }
+
+    private static Map<BranchXid, String> sentNames(
+            XaSession session, ResourceName participants, List<BranchXid> branches) throws SQLException {
+        Optional<String> owner = participants.storedOwner(session);
+        Map<BranchXid, String> names = new HashMap<>();
+        for (BranchXid xid : branches) {
+            if (owner.equals(Optional.of(xid.owner()))) {
+                participants.participant(session, xid.id().participantCode()).ifPresent(name -> names.put(xid, name));
+            }
+        }
+        return names;
     }
 
     /** Whether a remote participant has prepared the branch for a coordinator of this log. */
@@ -97,9 +117,16 @@ record OutsideDatabases(List<Database> databases, String home, LogAccess log) im
         return !mark.isEmpty() && identity.startsWith(mark) && xid.isDecidedBy(home);
     }
 
-    private static Prepared prepared(Database database, BranchXid xid, String branch, String otherLog) {
+    private static Prepared prepared(Database database, BranchXid xid, @Nullable String participant, String otherLog) {
         return new Prepared(
-                database.name(), xid.gid(), branch, xid.coordinator().toString(), xid.deadline(), otherLog, null);
+                database.name(),
+                xid.gid(),
+                participant == null ? xid.branch() : xid.number(),
+                participant,
+                xid.coordinator().toString(),
+                xid.deadline(),
+                otherLog,
+                null);
     }
 
     @Override

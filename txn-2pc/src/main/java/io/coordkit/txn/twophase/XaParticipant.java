@@ -70,7 +70,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
      * The user that {@link ResourceName} stores for all participants. For coordinators, it stores the random id of
      * their log instead. Such an id contains no spaces, so it is never equal to this text.
      */
-    private static final String USER = "its participants";
+    static final String USER = "its participants";
 
     /**
      * The number of threads for branches that commit or roll back by themselves, and for the questions about them.

@@ -1,6 +1,7 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.CoordException;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
@@ -24,9 +25,6 @@ import java.util.function.Consumer;
 public final class PreparedSection implements Section {
     /** Running coordinators end a branch within this time after its deadline or its decision. */
     private static final Duration OVERDUE = Duration.ofMinutes(1);
-
-    private static final String START =
-            "Nothing, while a coordinator with this database is running. Otherwise start one";
 
     private final List<TxnDesk> desks;
 
@@ -108,33 +106,59 @@ public final class PreparedSection implements Section {
             return new Verdict(
                     "not its log",
                     "It belongs to another log or database. Use the settings of the application with the log '"
-                            + branch.otherLog() + "'",
+                            + branch.otherLog() + "'. If that log is lost, compare the data, and end the branch by hand"
+                            + " as in docs/production.md, 'Two-phase commit'",
                     isOverdue);
         }
         Optional<TxnEntry> found = desk.log().find(branch.gid());
         if (found.isEmpty()) {
             return branch.deadline().isAfter(now)
-                    ? new Verdict("undecided", "Wait, because it can commit until its deadline", false)
-                    : new Verdict("undecided, too late to commit", START + ". It rolls the branch back", isOverdue);
+                    ? new Verdict(
+                            "undecided",
+                            "Wait, because it can commit until its deadline. To abort it now, run: "
+                                    + TxnCommands.force(branch.gid(), false),
+                            false)
+                    : new Verdict("undecided, too late to commit", advice(branch, "rolled back"), isOverdue);
         }
         TxnEntry entry = found.get();
         if (!entry.unreadable().isEmpty()) {
             return new Verdict("unreadable", "See: " + TxnCommands.show(entry.gid()), true);
         }
-        Optional<TxnEntry.Branch> committed = entry.branches().stream()
-                .filter(each -> entry.status().state().isCommit() && each.id().equals(branch.branch()))
-                .findFirst();
-        // Another run may have prepared the same number at another participant, whose name only that one can read.
-        String then = committed
-                .map(each -> ". It commits the branch, if it belongs to '" + each.participant() + "'")
-                .orElse(". It rolls the branch back");
-        String says = committed.isPresent() ? "commit" : "roll back";
-        return entry.isMarked()
+        Optional<TxnEntry.Branch> committed = committed(entry, branch);
+        String condition = committed
+                .filter(each -> "".equals(branch.participant()))
+                .map(each -> " if it belongs to '" + each.participant() + "'")
+                .orElse("");
+        String says = committed.isPresent() ? "commit" + condition : "roll back";
+        // A participant asks for the outcome itself, even if the coordinator has given up.
+        return entry.isMarked() && branch.participant() == null
                 ? new Verdict(says, TxnViews.advice(entry), true)
                 : new Verdict(
                         says,
-                        START + then,
-                        isOverdue || entry.status().decided().plus(OVERDUE).isBefore(now));
+                        advice(branch, committed.isPresent() ? "committed" + condition : "rolled back"),
+                        isOverdue
+                                || entry.isMarked()
+                                || entry.status().decided().plus(OVERDUE).isBefore(now));
+    }
+
+    /** Another run of the gid may have prepared the same number at another participant. */
+    private static Optional<TxnEntry.Branch> committed(TxnEntry entry, Prepared branch) {
+        BranchIdentity prepared = BranchIdentity.of(branch.gid(), branch.branch())
+                .sentTo(Objects.requireNonNullElse(branch.participant(), ""));
+        return entry.branches().stream()
+                .filter(each -> entry.status().state().isCommit())
+                .filter(each -> !BranchIdentity.of(entry.gid(), each.id())
+                        .sentTo(each.participant())
+                        .compare(prepared)
+                        .isForeign())
+                .findFirst();
+    }
+
+    private static String advice(Prepared branch, String end) {
+        String start = branch.participant() == null
+                ? "Nothing, while a coordinator with this database is running. Otherwise start one"
+                : "Nothing, while its participant runs and reaches a coordinator. Otherwise start them";
+        return start + ". The branch is then " + end;
     }
 
     private static Detail detail(Prepared branch, Verdict verdict) {
@@ -146,6 +170,9 @@ public final class PreparedSection implements Section {
         cells.put("what to do", verdict.advice());
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("branch", branch.branch());
+        Optional.ofNullable(branch.participant())
+                .filter(name -> !name.isEmpty())
+                .ifPresent(name -> facts.put("participant", name));
         facts.put("coordinator", branch.coordinator());
         Optional.ofNullable(branch.age()).ifPresent(age -> facts.put("known for", age));
         String key = branch.gid() + " " + branch.database() + " " + branch.branch();

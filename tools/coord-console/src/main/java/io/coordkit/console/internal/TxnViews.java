@@ -120,6 +120,12 @@ final class TxnViews {
         put(facts, "trace id", trace.isEmpty() ? "" : trace.split("-", -1)[1]);
         facts.put("version", entry.version());
         put(facts, "what to do", advice(entry));
+        if (actions(entry).contains(TransactionSection.RETRY)) {
+            facts.put(
+                    "last resort",
+                    "If the participant is lost for ever, do its work by hand. Then run: "
+                            + TxnCommands.force(entry.gid(), status.state().isCommit()));
+        }
         List<Map<String, Object>> branches = entry.branches().stream()
                 .map(branch -> branch(entry, branch, progress, now))
                 .toList();
@@ -156,7 +162,8 @@ final class TxnViews {
             return "";
         }
         if (!entry.unreadable().isEmpty()) {
-            return "Start a coordinator of the version that wrote it, and use coordctl of that version";
+            return "Start a coordinator of the version that wrote it, and use coordctl of that version. If the entry"
+                    + " is damaged, restore its row from a backup";
         }
         if (isReport(entry)) {
             return "Correct the data by hand, then run: " + TxnCommands.force(entry.gid(), state.isCommit());
@@ -166,7 +173,7 @@ final class TxnViews {
         }
         return entry.coordinator().equals(LogAccess.NOBODY)
                 ? "It was retried, and waits for a coordinator. Make sure that one with its participants is running"
-                : "Nothing, while a coordinator is running. It repeats the calls by itself";
+                : "Nothing, while a coordinator is running. Otherwise start one with its participants";
     }
 
     /** A retry cannot end a refused call. It could even hide a heuristic outcome that its database has forgotten. */
@@ -183,7 +190,7 @@ final class TxnViews {
             return "If the participant's address is wrong, correct it and retry. Otherwise make the data of the"
                     + " refusing branch fit the decision by hand. Then run: " + force;
         }
-        return "Repair the participant, then run: " + retry;
+        return "Repair the participant, or register it if the coordinator does not know it. Then run: " + retry;
     }
 
     private static void put(Map<String, Object> values, String name, String text) {

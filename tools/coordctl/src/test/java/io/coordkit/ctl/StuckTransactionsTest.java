@@ -1,0 +1,96 @@
+package io.coordkit.ctl;
+
+import static io.coordkit.ctl.TxnShop.await;
+import static io.coordkit.ctl.TxnShop.awaitState;
+import static io.coordkit.ctl.TxnShop.execute;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.Coordkit;
+import io.coordkit.ctl.TxnShop.Store;
+import io.coordkit.txn.TxnState;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An operator sees the coordinator's states of {@code docs/stuck.md}, and does what coordctl prints. */
+class StuckTransactionsTest {
+    private static final String CONFIRM = "CONFIRM order stock";
+
+    private final String log = Store.H2.create();
+    private final TxnShop shop = new TxnShop().with("tcc", log);
+
+    private void decideAndClose() {
+        shop.down.add("stock");
+        try (Coordkit kit =
+                shop.set("tcc.retry-first", "PT1H").set("tcc.retry-max", "PT1H").start()) {
+            shop.order(kit, "order");
+            await("the first calls", () -> shop.done.contains("CONFIRM order bank") && shop.failed.contains(CONFIRM));
+        }
+        shop.down.clear();
+    }
+
+    private void assertAStartEndsIt() {
+        assertThat(shop.done).doesNotContain(CONFIRM);
+        try (Coordkit kit = shop.start()) {
+            awaitState(kit.tcc(), "order", TxnState.COMMITTED);
+        }
+        assertThat(shop.done).contains(CONFIRM);
+        assertThat(shop.listed("unfinished")).isEmpty();
+    }
+
+    @Test
+    void aDecisionWithoutACoordinator() {
+        decideAndClose();
+
+        assertThat(shop.listed("unfinished")).containsExactly("order");
+        assertThat(shop.shown("order", "what to do")).contains("Otherwise start one");
+        assertAStartEndsIt();
+    }
+
+    @Test
+    void aParticipantThatTheCoordinatorDoesNotKnow() {
+        decideAndClose();
+        shop.registered.remove("stock");
+        try (Coordkit kit = shop.start()) {
+            await("the mark", () -> !kit.tcc().admin().needingAttention(1).isEmpty());
+        }
+
+        assertThat(shop.listed("attention")).containsExactly("order");
+        String advice = shop.shown("order", "what to do");
+        assertThat(advice).contains("register it");
+        shop.registered.add("stock");
+        shop.follow(advice);
+        assertAStartEndsIt();
+    }
+
+    @Test
+    void aParticipantThatIsLostForEver() {
+        try (Coordkit kit = shop.start()) {
+            shop.stuck(kit, "order", "stock");
+
+            assertThat(shop.listed("attention")).containsExactly("order");
+            shop.follow(shop.shown("order", "last resort"));
+            awaitState(kit.tcc(), "order", TxnState.COMMITTED);
+            assertThat(shop.listed("attention")).isEmpty();
+            assertThat(shop.done).containsExactly("CONFIRM order bank");
+        }
+    }
+
+    /** No later version exists, so only the advice for a damaged entry can be followed. */
+    @ParameterizedTest
+    @CsvSource({"format = 99, attention", "branches = X'ff', unfinished"})
+    void anUnreadableEntry_isKept_untilItCanBeRead(String change, String list) throws SQLException {
+        decideAndClose();
+        execute(
+                log,
+                "CREATE TABLE saved AS SELECT * FROM coordkit_txn_log WHERE gid = 'order'",
+                "UPDATE coordkit_txn_log SET " + change + " WHERE gid = 'order'");
+
+        assertThat(shop.listed(list)).containsExactly("order");
+        assertThat(shop.shown("order", "what to do")).contains("the version that wrote it", "restore its row");
+        shop.ctl("txn", "force", "order", "--commit", "--reason=x").expect(Exit.FAILED);
+        execute(log, "MERGE INTO coordkit_txn_log KEY (gid) SELECT * FROM saved");
+        assertAStartEndsIt();
+    }
+}
