@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 final class SagaCleanup {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
     private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(10);
+    private static final String KEPT = "Finished sagas stay stored until the participants {} know of their end. ";
     private static final int THREADS = 16;
     private static final int POLLS_BETWEEN_COUNTS = 10;
 
@@ -101,6 +102,16 @@ final class SagaCleanup {
                             version.withoutProcess(),
                             version.name(),
                             version.version()));
+            store.call(store.queues()::unforgotten).forEach(this::warnIfNeglected);
+        }
+    }
+
+    /** Without a process that has all participants of a queue, no call is made, and so none fails. */
+    private void warnIfNeglected(String queue, StepList steps) {
+        if (!options.participants().keySet().containsAll(steps.participants())
+                && store.call(sql -> store.queues().hasOlder(sql, queue, BETWEEN_WARNINGS))) {
+            log.warn(
+                    KEPT + "Start a process that has all these participants, and can reach them", steps.participants());
         }
     }
 
@@ -117,7 +128,7 @@ final class SagaCleanup {
         } catch (RuntimeException e) {
             if (failing.add(queue) && !callers.isShutdown()) {
                 log.warn(
-                        "Finished sagas stay stored until the participants {} know of their end. This is repeated: {}",
+                        KEPT + "Restore the participant, and the call is repeated by itself: {}",
                         participants,
                         LogText.brief(e));
             }

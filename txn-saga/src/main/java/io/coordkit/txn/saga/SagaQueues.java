@@ -106,6 +106,12 @@ final class SagaQueues {
         }
     }
 
+    /** Whether such a queue has a saga that finished longer ago than this. */
+    boolean hasOlder(Statements sql, String queue, Duration age) throws SQLException {
+        String query = "SELECT 1 FROM " + table + " WHERE queue = ? AND due_ms < " + now + " - ? LIMIT 1";
+        return sql.first(row -> true, query, queue, age.toMillis()).isPresent();
+    }
+
     /** Returns the first sagas of such a queue. Their ends would survive a failover of the database. */
     List<Finished> firstOf(Statements sql, String queue) throws SQLException {
         List<Finished> page = sql.list(
