@@ -95,7 +95,7 @@ class MessageCommandsTest {
                     .has("warning", "coordkit_saga", "coordctl saga ls --state attention")
                     .hasNo("problem", "unchecked");
 
-            assertThat(section.backlog().needingAttention(1).toString()).contains("Check that a process delivers");
+            assertThat(shop.ctl("message", "backlog").out()).contains("Check that a process delivers");
             shop.kit.outbox().deliverTo("b", message -> shop.done.add(message.id()));
             TxnShop.await("the deliveries", () -> shop.done.contains(sent.get(5)));
             assertThat(shop.done).containsSubsequence(sent.subList(4, 6));

@@ -2,35 +2,19 @@ package io.coordkit.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
-import io.coordkit.saga.Sagas;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.saga.GuardedSagaParticipant;
-import io.coordkit.txn.saga.SqlSagas;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,81 +22,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator finds each stuck saga in the list, and runs the commands that {@code saga show} prints. */
-class SagaAdviceTest {
-    private static final String WHAT = "what to do";
-    private static final String TOOK_EFFECT = "if it took effect";
-    private static final String NO_EFFECT = "if it has no effect";
-    private static final Duration DAY = Duration.ofDays(1);
-    private static final ParticipantType<String, Void> LEDGER = ParticipantType.of("ledger", Codec.text());
-
-    private final HikariDataSource pool = new HikariDataSource();
-    private final Provider provider = new Provider();
-    private final List<String> shipped = new CopyOnWriteArrayList<>();
-    private final SagaStep<String, Void> refuse = SagaStep.local("ship", (step, input) -> {
-        throw new RefusedException("no carrier");
-    });
-    private final Saga<String> order = Saga.named("order", 1, Codec.text());
-    private final GuardedSagaParticipant ledger;
-    private final Sagas sagas;
-
-    /** The statement that follows the first half of a booking. */
-    private volatile String inTheMiddle = "DO 0";
-
-    /** Never forgets a key, whatever it has declared, and repeats the errors that it has stored. */
-    private static final class Provider {
-        final AtomicInteger paid = new AtomicInteger();
-        final Map<String, String> answers = new ConcurrentHashMap<>();
-        volatile Predicate<Integer> fails = cents -> false;
-        volatile boolean losesAnswers;
-        volatile CompletableFuture<Boolean> arrival = CompletableFuture.completedFuture(true);
-
-        String pay(String key, int cents) throws IOException {
-            arrival.join();
-            String answer =
-                    answers.computeIfAbsent(key, same -> fails.test(cents) ? "500" : "R" + paid.addAndGet(cents));
-            if (losesAnswers || answer.equals("500")) {
-                throw new IOException(losesAnswers ? "read timed out" : "server error");
-            }
-            return answer;
-        }
-    }
-
-    SagaAdviceTest() throws SQLException {
-        pool.setJdbcUrl(TxnShop.Store.MARIADB.create());
-        pool.setMinimumIdle(1);
-        byHand("CREATE TABLE booked (cents INT)");
-        byHand("CREATE PROCEDURE commit_early() COMMIT");
-        ledger = GuardedSagaParticipant.on(
-                        pool,
-                        LEDGER,
-                        (step, input) -> {
-                            book(step.connection(), 5);
-                            return null;
-                        },
-                        (step, input, none) -> book(step.connection(), -5))
-                .open();
-        sagas = SqlSagas.builder(pool)
-                .participant("ledger", ledger)
-                .callTimeout(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(50))
-                .maxAttempts(2)
-                .open();
-    }
-
-    @AfterEach
-    void close() {
-        sagas.close();
-        ledger.close();
-        pool.close();
-    }
+class SagaAdviceTest extends SagaOperator {
+    SagaAdviceTest() throws SQLException {}
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void forgottenKey_endsPaidOnce(boolean refundsByHand, @TempDir Path folder) throws Exception {
-        SagaStep<String, String> charge = charge(Duration.ofSeconds(2));
+        SagaStep<String, String> charge = charge();
         provider.losesAnswers = true;
         start(order.step(charge).pivot(SagaStep.local("ship", (step, input) -> shipped.add(step.result(charge)))));
-        TxnShop.await("the end of the key's memory", () -> !isRetried());
+        assertThat(awaitListed()).contains("read timed out");
+        byHand("UPDATE coordkit_saga SET called_ms = called_ms - "
+                + DAY.multipliedBy(2).toMillis());
+        follow(WHAT);
+        assertThat(awaitListed()).contains("may have forgotten its key");
         assertThat(advice(WHAT)).contains(provider.answers.keySet());
         provider.losesAnswers = false;
 
@@ -129,21 +52,11 @@ class SagaAdviceTest {
         assertThat(shipped).containsExactly("R15");
     }
 
-    /** Retries for as long as that is safe. */
-    private boolean isRetried() {
-        SagaDetails saga = show();
-        if (saga.needsAttention() && saga.isRetrySafe()) {
-            assertThat(sagas.admin().retry("o", saga.revision(), "ann", "again"))
-                    .isTrue();
-        }
-        return saga.isRetrySafe();
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void storedErrors_endWithANewKeyOrByHand(boolean refundsByHand) throws Exception {
         provider.fails = cents -> true;
-        start(order.step(booking(false)).step(charge(DAY)).pivot(refuse));
+        start(order.step(booking(false)).step(charge()).pivot(refuse));
         assertThat(awaitListed()).contains("server error");
         provider.fails = cents -> cents < 0;
         follow(WHAT);
@@ -167,13 +80,7 @@ class SagaAdviceTest {
 
     @Test
     void hangingCall_isStopped_andItsLateSuccessIsListedAfterTheEnd() throws Exception {
-        CompletableFuture<Boolean> late = new CompletableFuture<>();
-        provider.arrival = late;
-        start(order.step(charge(DAY)));
-        TxnShop.await("the call", () -> late.getNumberOfDependents() > 0);
-        provider.arrival = CompletableFuture.completedFuture(true);
-        assertThat(ctl("saga ls --state unfinished").out()).contains("charge");
-        follow("if the call never ends");
+        CompletableFuture<Boolean> late = stopHanging(order.step(charge()));
         follow(NO_EFFECT);
         awaitEnd(SagaState.COMPLETED);
 
@@ -224,85 +131,81 @@ class SagaAdviceTest {
         assertThat(booked()).isZero();
     }
 
-    private SagaStep<String, String> charge(Duration memory) {
-        return SagaStep.outside(
+    @Test
+    void lateSuccessThatWasReported_stays_andALaterStopStillHolds() throws SQLException {
+        inTheMiddle = "SELECT missing";
+        CompletableFuture<Boolean> late = stopHanging(order.step(charge()).step(booking(false)));
+        follow(TOOK_EFFECT, "--result=R15");
+        awaitListed();
+        follow("if that cannot help");
+        byHand("INSERT INTO booked VALUES (10)");
+        inTheMiddle = "DO 0";
+
+        late.complete(true);
+        TxnShop.await("the late success", () -> !show().isRetrySafe());
+        assertThat(awaitListed()).contains("after an operator settled it");
+        assertThat(advice(WHAT)).contains("unless it is the only effect");
+        follow(WHAT);
+
+        assertThat(ctl("saga retry --name order").out()).doesNotContain("is retried");
+        assertThat(advice(WHAT)).contains("Only if nobody has done the work by hand");
+        follow(TOOK_EFFECT);
+        awaitEnd(SagaState.COMPLETED);
+        assertThat(provider.paid).hasValue(15);
+        assertThat(booked()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void resultThatCannotBeStored_isCompensatedOrReplaced(boolean cancels) {
+        SagaStep<String, String> charge = SagaStep.outside(
                 "charge",
-                KeyGuarantee.repeatsAnswers(memory),
+                KeyGuarantee.repeatsAnswers(DAY),
                 Codec.text(),
-                (step, input) -> provider.pay(step.key(), 15),
+                (step, input) -> provider.pay(step.key(), 15).repeat(400_000),
                 (step, input, receipt) -> provider.pay(step.key(), -15));
-    }
+        start(order.step(charge).pivot(SagaStep.local("ship", (step, input) -> shipped.add(step.result(charge)))));
+        assertThat(awaitListed()).contains("has taken effect, but its result is refused");
 
-    private SagaStep<String, Void> booking(boolean isRemote) {
-        return isRemote
-                ? SagaStep.remote("book", LEDGER, (step, input) -> input)
-                : SagaStep.local(
-                        "book",
-                        (step, input) -> book(step.connection(), 5),
-                        (step, input) -> book(step.connection(), -5));
-    }
-
-    private void book(Connection connection, int half) throws SQLException {
-        try (Statement sql = connection.createStatement()) {
-            sql.execute("INSERT INTO booked VALUES (" + half + ")");
-            sql.execute(inTheMiddle);
-            sql.execute("INSERT INTO booked VALUES (" + half + ")");
+        if (cancels) {
+            follow("to undo the saga");
+        } else {
+            follow("if that cannot help");
+            follow(TOOK_EFFECT, "--result=R15");
         }
+        awaitEnd(cancels ? SagaState.COMPENSATED : SagaState.COMPLETED);
+        assertThat(provider.paid).hasValue(cancels ? 0 : 15);
+        assertThat(shipped).isEqualTo(cancels ? List.of() : List.of("R15"));
     }
 
-    private void byHand(String statement) throws SQLException {
-        try (Connection connection = pool.getConnection()) {
-            Statements.on(connection).execute(statement);
-        }
+    @Test
+    void refusalAfterThePivot_isRetried() {
+        AtomicBoolean hasCarrier = new AtomicBoolean();
+        start(order.pivot(charge()).then(SagaStep.local("ship", (step, input) -> {
+            book(step.connection(), 5);
+            if (!hasCarrier.get()) {
+                throw new RefusedException("no carrier");
+            }
+        })));
+        assertThat(awaitListed()).contains("can only go forward", "no carrier");
+        assertThat(ctl("saga show o").out()).doesNotContain("saga cancel");
+
+        hasCarrier.set(true);
+        follow(WHAT);
+        awaitEnd(SagaState.COMPLETED);
+        assertThat(provider.paid).hasValue(15);
+        assertThat(booked()).isEqualTo(10);
     }
 
-    private int booked() {
-        return number("SELECT SUM(cents) FROM booked");
-    }
-
-    private int number(String query) {
-        try (Connection connection = pool.getConnection()) {
-            return Statements.on(connection).one(row -> row.getInt(1), query);
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private void start(Saga<String> saga) {
-        assertThat(sagas.register(saga).start(saga, "o", "").isNew()).isTrue();
-    }
-
-    private SagaDetails show() {
-        return sagas.admin().show("o").orElseThrow();
-    }
-
-    private String awaitListed() {
-        TxnShop.await("the need for attention", () -> show().needsAttention());
-        return ctl("saga ls --state attention -o json").expect(Exit.DONE).out();
-    }
-
-    private void awaitEnd(SagaState expected) {
-        TxnShop.await("the end", () -> show().state().isFinished() || show().needsAttention());
-        assertThat(show().needsAttention()).as(show().lastError()).isFalse();
-        assertThat(show().state()).isEqualTo(expected);
-    }
-
-    private String advice(String heading) {
-        String shown = ctl("saga show o").expect(Exit.DONE).out();
-        return shown.lines()
-                .filter(line -> line.startsWith(heading + ":"))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(shown));
-    }
-
-    private void follow(String heading, String... more) {
-        ctl(advice(heading).split("coordctl ", 2)[1], more).expect(Exit.DONE);
-    }
-
-    private Ctl ctl(String command, String... more) {
-        return Ctl.with(
-                Map.of("coordkit.sagas.database", pool.getJdbcUrl()),
-                Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(more))
-                        .toArray(String[]::new));
+    /** Starts a saga whose first call hangs, and stops it. The call arrives when the returned future completes. */
+    private CompletableFuture<Boolean> stopHanging(Saga<String> saga) {
+        CompletableFuture<Boolean> late = new CompletableFuture<>();
+        provider.arrival = late;
+        start(saga);
+        TxnShop.await("the call", () -> late.getNumberOfDependents() > 0);
+        provider.arrival = CompletableFuture.completedFuture(true);
+        assertThat(ctl("saga ls --state unfinished").out()).contains("charge");
+        follow("if the call never ends");
+        return late;
     }
 }

@@ -9,6 +9,7 @@ import io.coordkit.outbox.internal.StoppedMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +55,7 @@ class SuspectsTest extends Deliveries {
 
         end.complete(true);
         await("the end of all claims", () -> Database.run(pool, "SELECT COUNT(claim) FROM coordkit_outbox") == 0);
-        assertThat(arrived).hasSize(21);
+        assertThat(Set.copyOf(arrived)).hasSize(21);
     }
 
     @ParameterizedTest

@@ -85,6 +85,13 @@ final class MessageViews {
                 facts.put(waiting.isBeingDelivered() ? "claimed until" : "next attempt", waiting.nextAttempt());
             }
             facts.put("what to do", advice(waiting));
+            if (isBlocked(waiting) && !isStopped(waiting)) {
+                facts.put("if it is too slow", "Raise coordkit.outbox.call-timeout at the sender")
+                        .put(
+                                "if the call never ends",
+                                "Restart the process in which the call runs, because a skip does not end the call."
+                                        + " That sender or receiver has a warning in its log");
+            }
         } else if (message instanceof Skipped skipped) {
             facts.put("last error", Secrets.hide(skipped.lastError()))
                     .put("skipped", skipped.skipped())

@@ -8,6 +8,7 @@ import java.util.Map;
 /** Tells an operator what to do about a saga. Each text has at most one command, at its end. */
 final class SagaAdvice {
     private static final String WHAT = "what to do";
+    private static final String LATE_SUCCESS = "late-success";
 
     private SagaAdvice() {}
 
@@ -44,6 +45,12 @@ final class SagaAdvice {
         if (call.canSettle(false)) {
             advice.put("if it has no effect", "Also if you have undone it by hand: " + settle(saga, "--no-effect"));
         }
+        if (saga.isCancellable() && mayResume(saga)) {
+            advice.put(
+                    "to undo the saga",
+                    "Only if nobody has done or undone work by hand. The saga compensates all that took effect: "
+                            + TxnCommands.saga("cancel", saga.id(), "--reason TEXT"));
+        }
         return advice;
     }
 
@@ -66,14 +73,18 @@ final class SagaAdvice {
         return saga.isRetrySafe() && !isStopped(saga);
     }
 
-    /** A stop outlasts a cancellation. */
+    /** A stop outlasts a cancellation, and also the late success of an earlier call with its settling. */
     static boolean isStopped(SagaDetails saga) {
-        return saga.needsAttention()
-                && saga.changes().stream()
-                        .map(SagaDetails.Change::action)
-                        .filter(action -> !action.equals(SagaSection.CANCEL))
-                        .reduce("", (earlier, later) -> later)
-                        .equals(Settling.STOP);
+        boolean isStopped = false;
+        boolean hasLateCall = false;
+        for (SagaDetails.Change change : saga.changes()) {
+            if (hasLateCall || change.action().equals(LATE_SUCCESS)) {
+                hasLateCall = !change.action().equals(Settling.NO_EFFECT);
+            } else if (!change.action().equals(SagaSection.CANCEL)) {
+                isStopped = change.action().equals(Settling.STOP);
+            }
+        }
+        return isStopped && saga.needsAttention();
     }
 
     private static String stop(SagaDetails saga) {
