@@ -23,7 +23,19 @@ final class CardProvider implements OutsideSteps<String, String> {
         failures.put(operation, afterEffect);
     }
 
-    private synchronized String send(OutsideCall call, Operation operation, Callable<String> effect) throws Exception {
+    void goDown(Operation failing) {
+        service.use((operation, isAnswer) -> {
+            if (operation == failing) {
+                throw new IOException("connection refused");
+            }
+        });
+    }
+
+    void comeBack() {
+        service.use((operation, isAnswer) -> {});
+    }
+
+    private String send(OutsideCall call, Operation operation, Callable<String> effect) throws Exception {
         Boolean afterEffect = failures.remove(operation);
         if (afterEffect != null) {
             failedKeys.add(call.key());

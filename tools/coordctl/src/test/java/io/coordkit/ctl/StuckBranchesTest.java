@@ -2,71 +2,53 @@ package io.coordkit.ctl;
 
 import static io.coordkit.ctl.TxnShop.LONG;
 import static io.coordkit.ctl.TxnShop.await;
-import static io.coordkit.ctl.TxnShop.values;
+import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
-import io.coordkit.CoordkitConfig;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.Query;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.Sections;
 import io.coordkit.ctl.TxnShop.Store;
-import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.Payload;
-import io.coordkit.txn.TxnState;
-import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
-import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
 import io.coordkit.txn.tcc.OutsideGuarantee;
-import io.coordkit.txn.tcc.TccParticipant;
-import io.coordkit.txn.tcc.TccSteps;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator sees each stuck state of {@code docs/stuck.md}, and runs the commands that coordctl prints. */
-class StuckBranchesTest {
+/** An operator sees each stuck outside branch of {@code docs/stuck.md}, and follows the advice of coordctl. */
+class StuckBranchesTest extends BranchCases {
     private static final ParticipantType<String, String> TYPE = ParticipantType.of("card", Codec.text(), Codec.text());
 
     private final CardProvider provider = new CardProvider();
-    private final HikariDataSource pool = new HikariDataSource();
-    private final Map<String, String> settings = new HashMap<>();
-    private final Deque<Runnable> opened = new ArrayDeque<>();
+    private final PaymentService service = provider.service;
+    private int refunds;
 
-    @AfterEach
-    void close() {
-        opened.forEach(Runnable::run);
-        pool.close();
+    StuckBranchesTest() {
+        super("outside");
     }
 
-    private DataSource database(Store store) {
-        pool.setJdbcUrl(store.create());
-        pool.setMaximumPoolSize(3);
-        return pool;
+    @Override
+    void assertData(int sales) {
+        assertThat(service.openAuthorisations()).isZero();
+        assertThat(service.payments() - refunds).isEqualTo(sales);
     }
 
     private GuardedParticipantBuilder<String> outside(DataSource database) {
@@ -74,73 +56,41 @@ class StuckBranchesTest {
                 database, TYPE, provider, OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)));
     }
 
-    private Coordkit start(String part, BranchEndpoint participant) {
-        opened.push(participant::close);
-        Map.of(
-                        "log",
-                        pool.getJdbcUrl(),
-                        "participants.card",
-                        "app:card",
-                        "max-attempts",
-                        "25",
-                        "retry-first",
-                        "PT0.001S",
-                        "retry-max",
-                        "PT0.01S",
-                        "lease",
-                        "PT9S",
-                        "call-timeout",
-                        "PT2M")
-                .forEach((key, value) -> settings.put("coordkit." + part + "." + key, value));
-        Coordkit kit = Patiently.open(
-                () -> Coordkit.open(CoordkitConfig.fromMap(settings).withClients(Map.of("card", participant))));
-        opened.push(kit::close);
-        return kit;
+    private Coordkit outage(Operation failing) throws InterruptedException {
+        provider.goDown(failing);
+        return stuck(outside(database(Store.H2)), failing);
     }
 
-    /** Places the order, and waits until its coordinator has given up. */
-    private Coordkit stuck(GuardedParticipantBuilder<String> builder, boolean tryFails) throws InterruptedException {
-        GuardedParticipant participant = builder.asksNobody().open();
-        Coordkit kit = start(
-                "tcc",
-                call -> participant.call(call).exceptionally(failure -> {
-                    if (tryFails && call.operation() == TRY) { // aborts as the deadline would, without the wait
-                        return new BranchReply.Refused(Code.BUSINESS, "too late");
-                    }
-                    throw new CompletionException(failure);
-                }));
-        opened.addLast(participant::close);
-        var unused = kit.tcc().begin("order").timeout(LONG).run(tx -> tx.enlist("card", new byte[] {'a'}));
-        await("the mark", () -> !kit.tcc().admin().needingAttention(1).isEmpty());
-        return kit;
+    /** Ends the outage, and delays a repeat of another process on its way. The returned action lets it arrive. */
+    private Runnable delayedRepeat() {
+        AtomicBoolean isDelayed = new AtomicBoolean();
+        CompletableFuture<Boolean> arrival = new CompletableFuture<>();
+        service.use((operation, isAnswer) -> {
+            if (!isDelayed.getAndSet(true)) {
+                arrival.join();
+            }
+        });
+        GuardedParticipant other = outside(pool).asksNobody().open();
+        opened.push(other::close);
+        opened.push(() -> arrival.complete(true));
+        var reply = other.call(sent.get(sent.size() - 1));
+        await("the delay", isDelayed::get);
+        return () -> {
+            arrival.complete(true);
+            assertThat(reply).succeedsWithin(LONG);
+        };
     }
 
-    private Ctl ctl(String command) {
-        return Ctl.with(settings, command.split(" ", -1));
-    }
+    @Test
+    void anOutage() throws Exception {
+        Coordkit kit = outage(CONFIRM);
+        Ctl shown = listed();
+        assertThat(shown.out()).contains("connection refused");
 
-    /** Runs the command in the line of the output that has these words. */
-    private Ctl follow(Ctl printed, String words) {
-        assertThat(printed.out()).contains(words);
-        String line = printed.out()
-                .lines()
-                .filter(each -> each.contains(words))
-                .findFirst()
-                .orElseThrow();
-        return ctl(line.replaceFirst(".*coordctl ", "").replace("RESULT", "authorisation-1"))
-                .expect(Exit.DONE);
-    }
+        provider.comeBack();
+        follow(shown, "If its coordinator has given up");
 
-    private Ctl listed(String kind) {
-        assertThat(values(ctl(kind + " ls --state attention -o json"), "id")).containsExactly("order/1");
-        return ctl(kind + " show order/1").expect(Exit.DONE);
-    }
-
-    private void assertEnds(Coordkit kit, Ctl settled, String kind, TxnState end) {
-        follow(settled, "If its transaction needs attention");
-        TxnShop.awaitState(kit.tcc(), "order", end);
-        assertThat(ctl(kind + " ls").expect(Exit.DONE).out()).isEmpty();
-        assertThat(provider.service.openAuthorisations()).isZero();
+        assertEnded(kit, CONFIRM);
     }
 
     @ParameterizedTest
@@ -148,19 +98,118 @@ class StuckBranchesTest {
         "H2, TRY, false, If nothing is reserved",
         "MARIADB, TRY, true, If exactly one whole reservation exists",
         "POSTGRESQL, CONFIRM, false, If the reservation is still open",
-        "H2, CONFIRM, true, work is done exactly once"
+        "H2, CONFIRM, true, work is done exactly once",
+        "H2, CANCEL, false, If the reservation is still open"
     })
     void aStoredError(Store store, Operation failing, boolean tookEffect, String finding) throws Exception {
         provider.failNext(failing, tookEffect);
-        Coordkit kit = stuck(outside(database(store)), failing == TRY);
+        Coordkit kit = stuck(outside(database(store)), failing);
 
-        Ctl shown = follow(follow(listed("outside"), "can never succeed"), "next steps");
+        Ctl shown = stopped();
         assertThat(shown.out()).contains("500, stored", "key of try", "stopped by");
         ctl("outside settle order/1 --no-effect --reason x").expect(Exit.CALLED_WRONGLY);
         ctl("outside settle order/1 --no-effect --reason x --if-revision 0").expect(Exit.BUSY);
 
-        assertEnds(kit, follow(shown, finding), "outside", failing == TRY ? TxnState.ABORTED : TxnState.COMMITTED);
-        assertThat(provider.service.payments()).isEqualTo(failing == TRY ? 0 : 1);
+        assertEnds(kit, follow(shown, finding), failing);
+    }
+
+    @Test
+    void aConfirmThatIsRefusedForGood() throws Exception {
+        Coordkit kit = outage(CONFIRM);
+        provider.comeBack();
+        service.cancel("expiry", "", "authorisation-1");
+        kit.tcc().admin().retry("order");
+        awaitRefusal(kit, "unknown or cancelled");
+
+        Ctl shown = stopped();
+        assertThat(shown.out()).contains("unknown or cancelled", "would fail too, do its work by hand");
+        service.capture("by hand", service.authorise("another card", "a"));
+
+        assertEnds(kit, follow(shown, "done exactly once"), CONFIRM);
+    }
+
+    @Test
+    void aCancelThatKillsItsProcess() throws Exception {
+        Coordkit kit = outage(CANCEL);
+        afterDeaths(kit, "coordkit_tcc_outside");
+
+        provider.comeBack();
+
+        assertEnds(kit, follow(listed(), "If you have removed the cause"), CANCEL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMissingOrUnreadableResult(boolean isGiven, @TempDir Path folder) throws Exception {
+        provider.failNext(TRY, true);
+        Coordkit kit = stuck(outside(database(Store.H2)), TRY);
+        String wrong = isGiven ? " --result-file " + Files.write(folder.resolve("result"), new byte[] {-1}) : "";
+        Ctl misread = new Ctl(Exit.DONE, stopped().out().replace(" --result RESULT", wrong), "");
+        follow(follow(misread, "one whole reservation"), "If its transaction needs attention");
+        awaitRefusal(kit, "without a result that fits");
+
+        Ctl shown = listed();
+        assertThat(shown.out()).contains("as the participant's codec writes it");
+
+        assertEnds(kit, follow(shown, "one whole reservation"), TRY);
+    }
+
+    @Test
+    void aLateConfirm_thatIsTheOnlyOne() throws Exception {
+        Coordkit kit = outage(CONFIRM);
+        Runnable arrive = delayedRepeat();
+        follow(stopped(), "If the reservation is still open");
+        arrive.run();
+
+        assertEnds(kit, follow(listed(), "done exactly once"), CONFIRM);
+    }
+
+    @Test
+    void aLateConfirm_thatChargesAgain() throws Exception {
+        Coordkit kit = outage(CONFIRM);
+        Runnable arrive = delayedRepeat();
+        assertEnds(kit, follow(stopped(), "If the reservation is still open"), CONFIRM);
+        arrive.run();
+
+        Ctl shown = listed();
+        assertThat(shown.out()).contains("undo that of the late call").doesNotContain("--no-effect");
+        refunds++;
+        follow(shown, "done exactly once");
+
+        assertEnded(kit, CONFIRM);
+    }
+
+    @Test
+    void aLateTry_afterTheAbort() throws Exception {
+        Coordkit kit = outage(TRY);
+        Runnable arrive = delayedRepeat();
+        assertEnds(kit, follow(stopped(), "If nothing is reserved"), TRY);
+        arrive.run();
+
+        assertEndsWithACancelByHand(kit, "succeeded after the branch was settled");
+    }
+
+    @Test
+    void aKeyThatIsAnsweredInTwoWays() throws Exception {
+        Coordkit kit = outage(TRY);
+        Runnable arrive = delayedRepeat();
+        service.decline(true);
+        kit.tcc().admin().retry("order");
+        assertEnded(kit, TRY);
+        service.decline(false);
+        service.forgetKeys();
+        arrive.run();
+
+        assertEndsWithACancelByHand(kit, "in two ways");
+    }
+
+    private void assertEndsWithACancelByHand(Coordkit kit, String problem) throws Exception {
+        Ctl shown = listed();
+        assertThat(shown.out()).contains(problem, service.keys().get(0));
+        assertThat(service.openAuthorisations()).isOne();
+        service.cancel("by hand", "", "authorisation-1");
+        follow(shown, "Make sure by hand that nothing is reserved");
+        assertEnded(kit, TRY);
     }
 
     @Test
@@ -168,58 +217,24 @@ class StuckBranchesTest {
         DataSource database = database(Store.POSTGRESQL);
         TxnShop.execute(pool.getJdbcUrl(), "CREATE SCHEMA payments");
         provider.failNext(CONFIRM, false);
-        stuck(outside(database).schema("payments"), false);
+        stuck(outside(database).schema("payments"), CONFIRM);
         settings.put("coordkit.participants.schema", "payments");
 
-        assertThat(listed("outside").out()).contains("500, stored");
+        assertThat(listed().out()).contains("500, stored");
     }
 
     @Test
     void aKeyOlderThanDeclared_whichTheProviderStillKnows() throws Exception {
         provider.failNext(CONFIRM, false);
-        Coordkit kit = stuck(outside(database(Store.H2)), false);
-        TxnShop.execute(pool.getJdbcUrl(), "UPDATE coordkit_tcc_outside SET decided_ms = 1");
-        kit.tcc().admin().retry("order");
-        await(
-                "the refusal",
-                () -> kit.tcc().outcome("order").orElseThrow().note().contains("forgotten"));
+        Coordkit kit = stuck(outside(database(Store.H2)), CONFIRM);
+        refusedAfter(kit, "UPDATE coordkit_tcc_outside SET decided_ms = 1", "forgotten");
 
         Ctl transaction = ctl("txn show order");
         assertThat(transaction.out()).contains("Settle the branch");
         Ctl shown = follow(transaction, "participant's settings");
-        assertThat(shown.out()).isEqualTo(listed("outside").out()).doesNotContain("outside retry");
+        assertThat(shown.out()).isEqualTo(listed().out()).doesNotContain("outside retry");
 
-        assertEnds(kit, follow(shown, "If the reservation is still open"), "outside", TxnState.COMMITTED);
-        assertThat(provider.service.payments()).isOne();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"TRY, nothing is reserved, ABORTED", "CONFIRM, done exactly once, COMMITTED"})
-    void aProcedureThatCommits(Operation committing, String finding, TxnState end) throws Exception {
-        List<Operation> steps = new CopyOnWriteArrayList<>();
-        TccParticipant.Step<String> step = (db, call, order) -> {
-            steps.add(call.operation());
-            db.execute(call.operation() == committing ? "CALL commits()" : "DO 1");
-        };
-        DataSource database = database(Store.MARIADB);
-        TxnShop.execute(pool.getJdbcUrl(), "CREATE PROCEDURE commits() COMMIT");
-        Coordkit kit = stuck(GuardedParticipant.on(database, TccParticipant.of(step, step, step), Codec.text()), false);
-
-        assertEnds(kit, follow(listed("reservation"), finding), "reservation", end);
-        assertThat(steps).doesNotHaveDuplicates().endsWith(committing);
-        assertThat(ctl("outside ls").expect(Exit.CALLED_WRONGLY).err()).contains("--uri");
-    }
-
-    @Test
-    void aLocalConfirmThatNeverSucceeds() throws Exception {
-        TccSteps.End<String, String> broken = (step, order, id) -> step.handle().execute("DELETE FROM missing");
-        Coordkit kit = stuck(
-                GuardedParticipant.on(database(Store.H2), TYPE, TccSteps.of((step, order) -> "id", broken, broken)),
-                false);
-
-        Ctl shown = follow(follow(listed("reservation"), "can never succeed"), "next steps");
-
-        assertEnds(kit, follow(shown, "done exactly once"), "reservation", TxnState.COMMITTED);
+        assertEnds(kit, follow(shown, "If the reservation is still open"), CONFIRM);
     }
 
     @Test
@@ -227,13 +242,8 @@ class StuckBranchesTest {
         GuardedParticipant participant =
                 outside(database(Store.H2)).asksNobody().open();
         Coordkit kit = start("tcc", participant);
-        TxnOrigin dead = new TxnOrigin("default", "dead/1", 1, Instant.now().minusSeconds(600));
-        for (String branch : List.of("1", "a/b")) {
-            participant
-                    .call(new BranchCall("order", branch, "card", TRY, 1, dead, Payload.of(new byte[0]), ""))
-                    .toCompletableFuture()
-                    .join();
-        }
+        tryOfADeadCoordinator(participant, "1");
+        tryOfADeadCoordinator(participant, "a/b");
 
         Section live = Sections.of(LiveParts.of(kit)).get(1);
         String next = live.list(new Query(Map.of(), "", 1)).next();
@@ -248,25 +258,6 @@ class StuckBranchesTest {
         TxnShop.execute(pool.getJdbcUrl(), "UPDATE coordkit_tcc_outside SET due_ms = 1");
         opened.push(outside(pool).asks("default", kit.tcc().inquiries()).open()::close);
         await("the cancels", () -> participant.admin().list("", 1).isEmpty());
-        assertThat(provider.service.openAuthorisations()).isZero();
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"HEURISTIC", "WRONG_STATE"})
-    void aBranchThatContradictsTheDecision_isCorrectedAndForced(Code code) throws Exception {
-        database(Store.H2);
-        Coordkit kit = start(
-                "two-phase",
-                call -> CompletableFuture.completedStage(
-                        call.operation() == TRY
-                                ? new BranchReply.Done()
-                                : new BranchReply.Refused(code, "rolled back")));
-        var unused = kit.twoPhase().begin("order").timeout(LONG).run(tx -> tx.enlist("card", new byte[1]));
-        await("the mark", () -> !kit.twoPhase().admin().needingAttention(1).isEmpty());
-        assertThat(ctl("txn ls --state attention").out()).contains("order");
-
-        follow(ctl("txn show order"), "fit the decision by hand");
-
-        TxnShop.awaitState(kit.twoPhase(), "order", TxnState.COMMITTED);
+        assertThat(service.openAuthorisations()).isZero();
     }
 }

@@ -61,7 +61,7 @@ final class BranchAdvice {
         }
         String first = branch.notes().failures > 0
                 ? "Remove the cause of the last error. The next repeat then ends the branch. If its coordinator has"
-                        + " given up, retry the transaction too"
+                        + " given up, run with the coordinator's settings: " + TxnCommands.retry(branch.gid())
                 : "Start the participant with asks(...) for the log '" + branch.home()
                         + "', and a coordinator of that log. The branch then ends as the log says";
         return branch.canStop()
@@ -81,6 +81,15 @@ final class BranchAdvice {
                         : "To settle the call, compare your data with what the step should have done");
         Operation call = branch.call().orElseThrow();
         boolean hasChoice = branch.canSettle(true) && branch.canSettle(false);
+        if (branch.notes().stop == Stop.LATE_SUCCESS) {
+            steps.add("If an effect exists twice, undo that of the late call by hand");
+        }
+        if (hasChoice) {
+            steps.add(workByHand(call));
+        }
+        if (branch.takesResult()) {
+            steps.add("RESULT is the try's result, as the participant's codec writes it. For bytes, use --result-file");
+        }
         String start = hasChoice ? "If " : "Make sure by hand that ";
         String run = hasChoice ? ", run: " : ". Then run: ";
         if (branch.canSettle(true)) {
@@ -97,6 +106,14 @@ final class BranchAdvice {
         steps.add("Afterwards, if the transaction needs attention, run with the coordinator's settings: "
                 + TxnCommands.retry(branch.gid()));
         return List.copyOf(steps);
+    }
+
+    /** Covers the findings that fit neither choice, and the calls that would only fail again. */
+    private static String workByHand(Operation call) {
+        String undo = "Undo by hand what is done twice or only in part";
+        return call == Operation.TRY
+                ? undo
+                : undo + ". If a new " + name(call) + " would fail too, do its work by hand or in another way";
     }
 
     private static String effect(Operation call) {
