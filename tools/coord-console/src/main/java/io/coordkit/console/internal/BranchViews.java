@@ -27,7 +27,19 @@ final class BranchViews {
                 .filter(Map.Entry::getValue)
                 .map(Map.Entry::getKey)
                 .toList();
-        return new Row(branch.id(), branch.revision(), cells.toMap(), actions, branch.problem(), branch.deadline());
+        return new Row(
+                branch.id(),
+                branch.revision(),
+                cells.toMap(),
+                actions,
+                branch.problem(),
+                branch.deadline(),
+                asksForResult(branch));
+    }
+
+    /** Only a try without a stored answer takes a result, and only the advice tells whether an answer is stored. */
+    private static boolean asksForResult(BranchDetails branch) {
+        return branch.advice().stream().anyMatch(step -> step.contains(" --result "));
     }
 
     static Detail detail(BranchDetails branch) {

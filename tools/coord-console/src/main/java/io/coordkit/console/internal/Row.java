@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param actions the names of the actions that apply now
  * @param trouble why the item needs an operator; empty if it needs none
  * @param since when the item came into its state; null if that is unknown
+ * @param allowsResult false if the item refuses a result even with an action that {@link Section.Action#takesResult}
  */
 public record Row(
         String key,
@@ -22,4 +23,15 @@ public record Row(
         Map<String, Object> cells,
         List<String> actions,
         String trouble,
-        @Nullable Instant since) {}
+        @Nullable Instant since,
+        boolean allowsResult) {
+    public Row(
+            String key,
+            String seen,
+            Map<String, Object> cells,
+            List<String> actions,
+            String trouble,
+            @Nullable Instant since) {
+        this(key, seen, cells, actions, trouble, since, true);
+    }
+}

@@ -58,6 +58,7 @@ final class Views {
         view.put("seen", row.seen());
         view.put("cells", cells(section.columns(), row.cells()));
         view.put("actions", row.actions());
+        view.put("result", row.allowsResult());
         view.put("trouble", text(row.trouble()));
         Instant since = row.since();
         if (since != null) {

@@ -19,6 +19,8 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /** An operator uses the page in Chromium. */
@@ -232,11 +236,7 @@ class ConsolePageTest {
             open(new SagaSection(kit.sagas()::admin));
             click("#tabs a", "Sagas");
             click("#rows a", "order-1");
-            click("#view button", "Stop the call");
-            assertThat(texts("#returned:not([hidden])")).isEqualTo(List.of());
-            browser.press("to check", Keys.ENTER);
-            browser.await("#progress", "Done");
-            close();
+            actWithoutResult("Stop the call", "to check");
 
             browser.await("#detail", "action of step 'charge'");
             click("#view button", "It took effect");
@@ -250,6 +250,49 @@ class ConsolePageTest {
             assertThat(run.await(Shop.PATIENCE).state()).isEqualTo(SagaState.COMPLETED);
             assertThat(run.result(charge)).hasValue(MARKUP);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, Reservations, CONFIRM, confirmed", "true, Outside branches, CANCEL, cancelled"})
+    void operator_settlesTheEndOfABranch_withoutAResult(boolean isOutside, String tab, Operation end, String state)
+            throws Exception {
+        try (FailingBranch branch = new FailingBranch(isOutside, end)) {
+            stop(branch, tab);
+            actWithoutResult("It took effect", "done by hand");
+
+            browser.await("#detail", state);
+            browser.await(".part", "by ada: done by hand");
+            assertThat(branch.send(end)).isEqualTo(new BranchReply.Done());
+        }
+    }
+
+    @Test
+    void operator_settlesAnOutsideTry_andItsCancelGetsTheResult() throws Exception {
+        try (FailingBranch branch = new FailingBranch(true, Operation.TRY)) {
+            stop(branch, "Outside branches");
+            click("#view button", "It took effect");
+            browser.press("found at the provider", Keys.TAB, MARKUP, Keys.ENTER);
+            browser.await("#progress", "Done");
+
+            assertThat(branch.send(Operation.CANCEL)).isEqualTo(new BranchReply.Done());
+            assertThat(branch.ended).containsExactly("CANCEL " + MARKUP);
+        }
+    }
+
+    private void stop(FailingBranch branch, String tab) throws IOException {
+        open(branch.section());
+        click("#tabs a", tab);
+        click("#rows a", "order-1/1");
+        actWithoutResult("Stop the call", "to check");
+        browser.await("#detail", "an operator has stopped its call");
+    }
+
+    private void actWithoutResult(String action, String reason) {
+        click("#view button", action);
+        assertThat(texts("#returned:not([hidden])")).isEqualTo(List.of());
+        browser.press(reason, Keys.ENTER);
+        browser.await("#progress", "Done");
+        close();
     }
 
     private void drop() {

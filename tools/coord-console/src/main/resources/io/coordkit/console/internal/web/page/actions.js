@@ -67,7 +67,6 @@ function open(section, action) {
   ['items', 'results', 'progress'].forEach(id => fill(byId(id)));
   byId('fields').hidden = byId('confirm').hidden = true;
   byId('reason').value = byId('result').value = '';
-  byId('returned').hidden = !action.result;
   byId('dialog').showModal();
   return current = {section, action, rows: [], begun: false};
 }
@@ -82,6 +81,7 @@ function offer(order, rows) {
     fill(byId('items'), rows.slice(0, NAMES_SHOWN).map(row => element('li', {}, text(row.name))),
       rows.length > NAMES_SHOWN && element('li', {class: 'quiet'}, `and ${count(rows.length - NAMES_SHOWN)} more`));
     fill(byId('confirm'), label).className = action.safe ? 'primary' : 'primary danger';
+    byId('returned').hidden = !(action.result && rows.every(row => row.result));
     byId('fields').hidden = byId('confirm').hidden = false;
     byId(byId('operator').disabled || byId('operator').value ? 'reason' : 'operator').focus();
   }
