@@ -55,4 +55,7 @@ public interface BranchDetails {
 
     /** Whether the call can be settled in this way. */
     boolean canSettle(boolean tookEffect);
+
+    /** Whether settling the call accepts a result. That holds only for a try whose answer is not stored. */
+    boolean takesResult();
 }

@@ -102,7 +102,11 @@ abstract class BranchCases {
     }
 
     static void tryOfADeadCoordinator(GuardedParticipant participant, String branch) {
-        TxnOrigin dead = new TxnOrigin("default", "dead/1", 1, Instant.now().minusSeconds(600));
+        tryOfADeadCoordinator(participant, branch, "dead/1");
+    }
+
+    static void tryOfADeadCoordinator(GuardedParticipant participant, String branch, String coordinator) {
+        TxnOrigin dead = new TxnOrigin("default", coordinator, 1, Instant.now().minusSeconds(600));
         BranchCall call = new BranchCall("order", branch, "card", TRY, 1, dead, Payload.of(new byte[0]), "");
         assertThat(participant.call(call)).succeedsWithin(LONG).isEqualTo(new BranchReply.Done());
     }

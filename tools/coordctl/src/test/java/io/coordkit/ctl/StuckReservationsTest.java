@@ -176,6 +176,23 @@ class StuckReservationsTest extends BranchCases {
         assertData(0);
     }
 
+    @Test
+    void aReservationWhoseLogIsLost_endsWhenAnotherLogReplacesIt() throws Exception {
+        GuardedParticipant participant =
+                warehouse(Store.H2, CONFIRM).asksNobody().open();
+        start("tcc", participant);
+        tryOfADeadCoordinator(participant, "1", "dead/1#lost");
+
+        assertThat(listed().out()).contains("set coordkit.tcc.replaces");
+        settings.put("coordkit.tcc.replaces", "lost");
+        Coordkit kit = start("tcc", participant);
+        byHand("UPDATE coordkit_tcc_guard SET due_ms = 1");
+        opened.push(participant(CONFIRM).asks("default", kit.tcc().inquiries()).open()::close);
+
+        await("the cancel", () -> participant.admin().list("", 1).isEmpty());
+        assertData(0);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"HEURISTIC", "WRONG_STATE"})
     void aBranchThatContradictsTheDecision_isCorrectedAndForced(Code code) throws Exception {

@@ -63,7 +63,8 @@ final class BranchAdvice {
                 ? "Remove the cause of the last error. The next repeat then ends the branch. If its coordinator has"
                         + " given up, run with the coordinator's settings: " + TxnCommands.retry(branch.gid())
                 : "Start the participant with asks(...) for the log '" + branch.home()
-                        + "', and a coordinator of that log. The branch then ends as the log says";
+                        + "', and a coordinator of that log. The branch then ends as the log says. If that log is"
+                        + " lost, compare the participants' data, and set coordkit.tcc.replaces as in docs/txn-log.md";
         return branch.canStop()
                 ? List.of(first, "If the call can never succeed, stop it: " + command(branch, "stop"))
                 : List.of(first);

@@ -79,8 +79,8 @@ record StoredBranch(
         return call().equals(Optional.of(Operation.TRY));
     }
 
-    /** Whether the call is a try whose answer is not stored. */
-    boolean takesResult() {
+    @Override
+    public boolean takesResult() {
         return isAtTry() && answer == OutsideTable.UNKNOWN;
     }
 

@@ -34,12 +34,7 @@ final class BranchViews {
                 actions,
                 branch.problem(),
                 branch.deadline(),
-                asksForResult(branch));
-    }
-
-    /** Only a try without a stored answer takes a result, and only the advice tells whether an answer is stored. */
-    private static boolean asksForResult(BranchDetails branch) {
-        return branch.advice().stream().anyMatch(step -> step.contains(" --result "));
+                branch.takesResult());
     }
 
     static Detail detail(BranchDetails branch) {

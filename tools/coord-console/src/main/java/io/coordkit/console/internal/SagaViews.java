@@ -39,7 +39,8 @@ final class SagaViews {
                 cells.toMap(),
                 actions(saga),
                 saga.needsAttention() ? error : "",
-                saga.attentionSince().or(saga::finished).orElse(saga.started()));
+                saga.attentionSince().or(saga::finished).orElse(saga.started()),
+                saga.stoppedCall().filter(call -> !call.isCompensation()).isPresent());
     }
 
     static Row row(SagaAdmin.Version version) {
