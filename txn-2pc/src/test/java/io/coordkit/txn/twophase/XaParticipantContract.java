@@ -259,6 +259,11 @@ abstract class XaParticipantContract {
         await("it has asked again and again", () -> asked.get() >= before + 5);
     }
 
+    /** MariaDB shows the rows of a commit before it stops listing the branch as prepared. */
+    private void awaitCommitted(int items, int stillPrepared) throws Exception {
+        await("it is committed", () -> prepared() <= stillPrepared && items() == items);
+    }
+
     private int prepared() {
         return prepared(gid);
     }
@@ -345,8 +350,7 @@ abstract class XaParticipantContract {
             } else {
                 outcome = new InquiryReply.Confirm(1);
             }
-            await("it is committed", () -> items() == before + 1);
-            assertThat(prepared()).isZero();
+            awaitCommitted(before + 1, 0);
         }
     }
 
@@ -714,8 +718,7 @@ abstract class XaParticipantContract {
                                 : new InquiryReply.Cancel(1, "asked as " + inquiry.origin()))));
         BranchCall tried = call(gid, "1", Operation.TRY, 1, home, "orders/1797936668170#abcd", "a");
         assertThat(ask(participant, tried)).isEqualTo(new BranchReply.Done());
-        await("it is committed", () -> items() == 1);
-        assertThat(prepared()).isZero();
+        awaitCommitted(1, 0);
     }
 
     /** A coordinator with this participant, on the participant's own database. */
@@ -750,7 +753,7 @@ abstract class XaParticipantContract {
                     return tx.enlist("shop", "a".getBytes(StandardCharsets.UTF_8));
                 }))
                 .isInstanceOf(Outcome.Committed.class);
-        await("the coordinator's own is committed", () -> items() == 1);
+        awaitCommitted(1, 1); // only the coordinator's own
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         assertThat(prepared()).as("in doubt, and committed").isEqualTo(1);
         isDown.set(false);
