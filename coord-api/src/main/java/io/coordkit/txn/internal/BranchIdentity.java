@@ -57,7 +57,7 @@ public record BranchIdentity(
         return withoutRequest(call).withRequest(call.payload().sha256());
     }
 
-    /** Saves the hash, which {@link Difference#isForeign} does not need. */
+    /** Does not compute the hash, which {@link Difference#isForeign} does not need. */
     public static BranchIdentity withoutRequest(BranchCall call) {
         return of(call.gid(), call.branch())
                 .inLog(call.origin().home(), call.origin().coordinator())
