@@ -2,6 +2,7 @@ package io.coordkit;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.internal.Stores;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.observe.CoordObserver;
@@ -68,9 +69,10 @@ public final class Coordkit implements AutoCloseable {
         Builder builder = builder();
         Settings settings = config.settings();
         try {
-            Parts.open(settings, observer.guarded(), builder);
+            Stores stores = Stores.of(settings);
+            Parts.open(settings, observer.guarded(), builder, stores);
             settings.refuseUnread();
-            return builder.build();
+            return stores.keptFor(builder.build());
         } catch (RuntimeException e) {
             Parts.closeAll(builder.opened);
             throw e;

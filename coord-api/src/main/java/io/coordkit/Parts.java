@@ -6,6 +6,7 @@ import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
@@ -36,7 +37,7 @@ final class Parts {
 
     private Parts() {}
 
-    static void open(Settings settings, CoordObserver observer, Coordkit.Builder builder) {
+    static void open(Settings settings, CoordObserver observer, Coordkit.Builder builder, Stores stores) {
         settings.refuseNamesOtherThan(
                 Set.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "schema", "key-prefix"));
         Map<String, String> shared = new HashMap<>();
@@ -52,7 +53,8 @@ final class Parts {
 
         Settings lockSettings = settings.below("locks").withDefaults(shared);
         if (!lockSettings.names().isEmpty()) {
-            LockClient locks = Locks.open(lockSettings.requireText("uri"), lockSettings, observer);
+            LockClient locks = stores.part("locks")
+                    .open(() -> Locks.open(lockSettings.requireText("uri"), lockSettings, observer));
             builder.opened.push(locks);
             builder.locks(locks);
             lockSettings.refuseUnread();
@@ -62,7 +64,7 @@ final class Parts {
         providers.forEach((tag, provider) -> {
             Settings own = ids.below(tag).withDefaults(shared);
             own.requireText("type");
-            IdGenerator generator = provider.begin(tag, own, observer);
+            IdGenerator generator = stores.part("ids." + tag).open(() -> provider.begin(tag, own, observer));
             builder.opened.push(generator);
             builder.ids(generator);
             generators.add(generator);
@@ -73,12 +75,12 @@ final class Parts {
         // The steps of transactions may send messages, so the outbox is opened before them and closed after them.
         Settings outboxSettings = settings.below("outbox").withDefaults(shared);
         if (!outboxSettings.names().isEmpty()) {
-            Outbox outbox = ServiceLoader.load(OutboxProvider.class)
+            OutboxProvider provider = ServiceLoader.load(OutboxProvider.class)
                     .findFirst()
                     .orElseThrow(() -> ServiceFiles.notFound(
                             OutboxProvider.class,
-                            "coordkit.outbox is set, but no outbox module is on the class path; add txn-outbox"))
-                    .open(outboxSettings, observer);
+                            "coordkit.outbox is set, but no outbox module is on the class path; add txn-outbox"));
+            Outbox outbox = stores.part("outbox").open(() -> provider.open(outboxSettings, observer));
             builder.opened.push(outbox);
             builder.outbox(outbox);
             outboxSettings.refuseUnread();
@@ -86,12 +88,12 @@ final class Parts {
 
         Settings tccSettings = settings.below("tcc").withDefaults(shared);
         if (!tccSettings.names().isEmpty()) {
-            Tcc tcc = ServiceLoader.load(TccProvider.class)
+            TccProvider provider = ServiceLoader.load(TccProvider.class)
                     .findFirst()
                     .orElseThrow(() -> ServiceFiles.notFound(
                             TccProvider.class,
-                            "coordkit.tcc is set, but no TCC module is on the class path; add txn-tcc"))
-                    .open(tccSettings, observer);
+                            "coordkit.tcc is set, but no TCC module is on the class path; add txn-tcc"));
+            Tcc tcc = stores.part("tcc").open(() -> provider.open(tccSettings, observer));
             builder.opened.push(tcc);
             builder.tcc(tcc);
             tccSettings.refuseUnread();
@@ -99,13 +101,13 @@ final class Parts {
 
         Settings twoPhaseSettings = settings.below("two-phase").withDefaults(shared);
         if (!twoPhaseSettings.names().isEmpty()) {
-            TwoPhase twoPhase = ServiceLoader.load(TwoPhaseProvider.class)
+            TwoPhaseProvider provider = ServiceLoader.load(TwoPhaseProvider.class)
                     .findFirst()
                     .orElseThrow(
                             () -> ServiceFiles.notFound(
                                     TwoPhaseProvider.class,
-                                    "coordkit.two-phase is set, but no two-phase commit module is on the class path; add txn-2pc"))
-                    .open(twoPhaseSettings, observer);
+                                    "coordkit.two-phase is set, but no two-phase commit module is on the class path; add txn-2pc"));
+            TwoPhase twoPhase = stores.part("two-phase").open(() -> provider.open(twoPhaseSettings, observer));
             builder.opened.push(twoPhase);
             builder.twoPhase(twoPhase);
             twoPhaseSettings.refuseUnread();
@@ -114,12 +116,12 @@ final class Parts {
         // The steps of sagas may use all other parts, so the sagas are closed first.
         Settings sagaSettings = settings.below("sagas").withDefaults(shared);
         if (!sagaSettings.names().isEmpty()) {
-            Sagas sagas = ServiceLoader.load(SagaProvider.class)
+            SagaProvider provider = ServiceLoader.load(SagaProvider.class)
                     .findFirst()
                     .orElseThrow(() -> ServiceFiles.notFound(
                             SagaProvider.class,
-                            "coordkit.sagas is set, but no saga module is on the class path; add txn-saga"))
-                    .open(sagaSettings, observer);
+                            "coordkit.sagas is set, but no saga module is on the class path; add txn-saga"));
+            Sagas sagas = stores.part("sagas").open(() -> provider.open(sagaSettings, observer));
             builder.opened.push(sagas);
             builder.sagas(sagas);
             sagaSettings.refuseUnread();

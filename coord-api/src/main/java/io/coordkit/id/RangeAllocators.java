@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.id.spi.RangeAllocatorProvider;
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import java.util.Optional;
 
@@ -25,6 +26,10 @@ public final class RangeAllocators {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static RangeAllocator open(String uri, Settings settings) {
+        return Stores.opening("ids").open(uri, settings, "", () -> connect(uri, settings));
+    }
+
+    private static RangeAllocator connect(String uri, Settings settings) {
         Optional<Object> client = settings.client(uri);
         if (client.isPresent()) {
             return StoreUri.using(

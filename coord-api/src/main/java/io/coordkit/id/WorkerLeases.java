@@ -5,6 +5,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.id.spi.WorkerLeaseProvider;
 import io.coordkit.id.spi.WorkerRecords;
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -32,6 +33,10 @@ public final class WorkerLeases {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static WorkerLeaseSource open(String uri, Settings settings) {
+        return Stores.opening("ids").open(uri, settings, "worker-", () -> connect(uri, settings));
+    }
+
+    private static WorkerLeaseSource connect(String uri, Settings settings) {
         Optional<Object> client = settings.client(uri);
         if (client.isPresent()) {
             return StoreUri.using(

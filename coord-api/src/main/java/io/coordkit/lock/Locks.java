@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -56,7 +57,9 @@ public final class Locks {
                 : byUri(uri, settings);
         LockOptions options = options(settings);
         Set<LockGuarantee> required = Set.copyOf(settings.choices("require", LockGuarantee.class));
-        Supplier<LockBackend> checked = () -> checked(VersionConflict.explaining(store), options, required);
+        Stores.Part part = Stores.opening("locks");
+        Supplier<LockBackend> checked =
+                () -> part.open(uri, settings, "", () -> checked(VersionConflict.explaining(store), options, required));
         boolean lazy = settings.flag("lazy").orElse(false);
         LockBackend backend;
         try {

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -73,6 +74,11 @@ final class ApplicationClients {
             client = Jdbc.unwrapped(client, JOINING.contains(key));
         }
         return isPresent(CHANNEL) ? Grpc.observed(client, beans.getBeanProvider(ObservationRegistry.class)) : client;
+    }
+
+    /** Returns the address of a result of {@link #find}, if only Spring knows it. */
+    Optional<String> address(Object client) {
+        return redis.address(client);
     }
 
     private boolean isPresent(String type) {

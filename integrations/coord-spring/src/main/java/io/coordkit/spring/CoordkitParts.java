@@ -5,6 +5,7 @@ import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;
@@ -26,6 +27,7 @@ final class CoordkitParts {
     private final ApplicationClients clients;
     private final CoordObserver observer;
     private final Threads threads;
+    private final Stores stores = new Stores();
 
     /** @param threads have the inheritable values of the thread that started the application */
     CoordkitParts(Map<String, String> settings, ApplicationClients clients, CoordObserver observer, Threads threads) {
@@ -85,6 +87,11 @@ final class CoordkitParts {
                 : null;
     }
 
+    /** The stores of the parts that are open so far. */
+    Stores stores() {
+        return stores;
+    }
+
     boolean isSet(String key) {
         return settings.containsKey(key);
     }
@@ -102,10 +109,13 @@ final class CoordkitParts {
         Map<String, String> own = new TreeMap<>(settings);
         own.keySet().removeIf(key -> !key.startsWith(prefix) && !SettingSource.FOR_ALL_PARTS.contains(key));
         Map<String, Object> used = new HashMap<>(more);
+        used.put(Stores.CLIENT, stores);
         own.forEach((key, value) -> {
             if (value.startsWith(ApplicationClients.PREFIX)) {
                 String name = value.substring(ApplicationClients.PREFIX.length());
-                used.put(name, clients.find(key, value, bean));
+                Object client = clients.find(key, value, bean);
+                used.put(name, client);
+                clients.address(client).ifPresent(address -> stores.locate(value, address));
             }
         });
         given.forEach((key, client) -> {

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -17,6 +19,9 @@ import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisNode;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -39,6 +44,7 @@ final class SpringDataRedis {
     private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
     private final Map<String, Object> clients = new ConcurrentHashMap<>();
+    private final Map<Object, String> addresses = new ConcurrentHashMap<>();
 
     SpringDataRedis(ConfigurableListableBeanFactory beans, Environment environment) {
         this.beans = beans;
@@ -65,8 +71,14 @@ final class SpringDataRedis {
         }
         String name = CLIENT_OF + bean.getBeanName();
         beans.registerDependentBean(bean.getBeanName(), name);
-        return new NamedBeanHolder<>(
-                name, clients.computeIfAbsent(name, absent -> Lettuce.create(bean.getBeanInstance(), name, beans)));
+        Object client = clients.computeIfAbsent(name, absent -> Lettuce.create(bean.getBeanInstance(), name, beans));
+        addresses.put(client, Lettuce.address(bean.getBeanInstance()));
+        return new NamedBeanHolder<>(name, client);
+    }
+
+    /** Returns the address of a client from {@link #withLastingClient}, as coordctl writes it. */
+    Optional<String> address(Object client) {
+        return Optional.ofNullable(addresses.get(client));
     }
 
     /** Returns whether the application has built a bean on the factory's own client, as far as Spring knows. */
@@ -89,6 +101,24 @@ final class SpringDataRedis {
 
     /** Is only loaded if Spring Data Redis is on the class path. */
     private static final class Lettuce {
+        static String address(Object bean) {
+            LettuceConnectionFactory factory = (LettuceConnectionFactory) bean;
+            String scheme = factory.isUseSsl() ? "rediss" : "redis";
+            RedisSentinelConfiguration sentinel = factory.getSentinelConfiguration();
+            RedisClusterConfiguration cluster = factory.getClusterConfiguration();
+            if (sentinel != null) {
+                return scheme + "+sentinel://" + hosts(sentinel.getSentinels()) + "/"
+                        + Objects.requireNonNull(sentinel.getMaster()).getName() + "/" + factory.getDatabase();
+            }
+            return cluster != null
+                    ? scheme + "+cluster://" + hosts(cluster.getClusterNodes())
+                    : scheme + "://" + factory.getHostName() + ":" + factory.getPort() + "/" + factory.getDatabase();
+        }
+
+        private static String hosts(Set<RedisNode> nodes) {
+            return nodes.stream().map(RedisNode::asString).collect(Collectors.joining(","));
+        }
+
         static Object create(Object bean, String name, ConfigurableListableBeanFactory beans) {
             LettuceConnectionFactory factory = (LettuceConnectionFactory) bean;
             Method create =

@@ -1,8 +1,11 @@
 package io.coordkit.ctl;
 
 import io.coordkit.console.internal.Order;
+import io.coordkit.ctl.doctor.StoreList;
 import io.coordkit.ctl.settings.Application;
+import io.coordkit.internal.StoreUse;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +34,11 @@ final class Invocation implements AutoCloseable {
                     Application.read(options.files, options.profiles, options.uri, options.assignments, variables);
         }
         return application;
+    }
+
+    /** Returns the stores as the application logs them. Connects to each SQL database once, to find its tables. */
+    List<StoreUse> stores() {
+        return StoreList.of(application());
     }
 
     /** Returns the printer of data, which goes to stdout. */

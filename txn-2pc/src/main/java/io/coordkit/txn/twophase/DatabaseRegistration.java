@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.internal.sql.Tables;
@@ -30,6 +31,7 @@ final class DatabaseRegistration {
     private final String user;
     private final Optional<String> schema;
     private final XaConnector connector;
+    private final Stores.Part part;
     private volatile @Nullable Facts facts;
     /** Why the last attempt to register the database has failed. */
     private volatile @Nullable RuntimeException refused;
@@ -54,6 +56,7 @@ final class DatabaseRegistration {
         this.connector = connector;
         this.database = database;
         this.user = user;
+        this.part = Stores.opening("two-phase").below("databases." + database.name());
     }
 
     /**
@@ -99,7 +102,7 @@ final class DatabaseRegistration {
 
     private Table table(Tables tables, Statements sql, String name) throws SQLException {
         Table table = tables.ensure(sql, name, DatabaseRegistration.class);
-        log.info("Database '{}' uses the table {}.{}", database.name(), table.schema(), name);
+        part.usesTables(String.valueOf(sql.connection().getMetaData().getURL()), tables.names());
         return table;
     }
 

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.Stores;
 import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
@@ -107,7 +108,7 @@ public final class CoordinatorSettings {
             opened.push(pool::close);
             return sqlLog(pool, settings);
         }
-        TxnLog files = FileTxnLog.open(uri(uri, prefix + ".log"));
+        TxnLog files = Stores.opening(prefix).open(uri, settings, "", () -> FileTxnLog.open(uri(uri, prefix + ".log")));
         opened.push(files::close);
         return files;
     }

@@ -1,11 +1,13 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.StartFailure;
 import io.coordkit.internal.sql.Tables;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import javax.sql.DataSource;
@@ -30,6 +32,7 @@ public final class SqlClient {
     private final Connections connections;
     private final String database;
     private final SameDatabase sameDatabase;
+    private final Stores.Part part;
 
     /**
      * Does not connect yet.
@@ -40,6 +43,7 @@ public final class SqlClient {
     public SqlClient(DataSource source, String database) {
         this.connections = new Connections(source);
         this.database = database;
+        this.part = Stores.opening(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
         this.sameDatabase = new SameDatabase(lane(Lane.Use.STATEMENTS, Limits.MINUTE));
     }
 
@@ -89,7 +93,7 @@ public final class SqlClient {
             session.dialect().requireDurable(session, place, log::warn);
             Tables tables = Tables.of(session, schema.isPresent() ? schema : lostSchema(session));
             T result = start.run(session, tables);
-            log.info("{} uses {} in {}", database, tables.names(), place);
+            part.usesTables(url, tables.names());
             return result;
         });
     }

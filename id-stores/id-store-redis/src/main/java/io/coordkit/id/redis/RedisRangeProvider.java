@@ -6,6 +6,7 @@ import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.spi.RangeAllocatorProvider;
 import io.coordkit.internal.Inspection;
 import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.Stores;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;
@@ -61,8 +62,10 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
             settings.text(key).ifPresent(value -> inherited.put(key, value));
         }
         Settings floorSettings = settings.below("floor").withDefaults(inherited);
-        RangeAllocator floor = RangeAllocators.open(
-                floorUri, Inspection.isOn(settings) ? Inspection.mark(floorSettings) : floorSettings);
+        RangeAllocator floor = Stores.opening("ids")
+                .below("floor")
+                .open(() -> RangeAllocators.open(
+                        floorUri, Inspection.isOn(settings) ? Inspection.mark(floorSettings) : floorSettings));
         try {
             floorSettings.refuseUnread();
             RedisConnection redis = PrefixedConnection.of(opener.get(), prefix);

@@ -39,11 +39,7 @@ final class DatabaseChecks {
     }
 
     static void run(Store store, Checklist list) {
-        Login login = Login.of(store.settings(), store.keyStart(), store.uri());
-        // A statement is cancelled first, which leaves the connection for the next check.
-        UrlSource source = new UrlSource(
-                harmless(store.uri()), login, list.timeout(), list.timeout().multipliedBy(2));
-        try (Connection connection = source.getConnection()) {
+        try (Connection connection = connect(store, list.timeout())) {
             list.ok("The database accepts the account");
             new DatabaseChecks(store, list, limited(connection, list.timeout())).all();
         } catch (SQLException e) {
@@ -57,6 +53,12 @@ final class DatabaseChecks {
         }
     }
 
+    static Connection connect(Store store, Duration timeout) throws SQLException {
+        Login login = Login.of(store.settings(), store.keyStart(), store.uri());
+        // A statement is cancelled first, which leaves the connection for the next check.
+        return new UrlSource(harmless(store.uri()), login, timeout, timeout.multipliedBy(2)).getConnection();
+    }
+
     /** H2 would create a missing database, and run the script of {@code INIT}. */
     private static String harmless(String url) {
         return url.startsWith("jdbc:h2:")
@@ -64,7 +66,7 @@ final class DatabaseChecks {
                 : url;
     }
 
-    private static Statements limited(Connection connection, Duration timeout) throws SQLException {
+    static Statements limited(Connection connection, Duration timeout) throws SQLException {
         return new Statements(connection, Dialect.of(connection)) {
             @Override
             protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {

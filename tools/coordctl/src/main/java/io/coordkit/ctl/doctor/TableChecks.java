@@ -2,7 +2,6 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.ctl.doctor.Store.Use;
 import io.coordkit.ctl.schema.Scripts;
-import io.coordkit.id.sql.SqlRangeTable;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.Statements;
@@ -23,8 +22,8 @@ final class TableChecks {
     /** Other software may have defined these tables, so the start does not compare them with the scripts. */
     private static final List<String> COUNTERS = List.of("id_generator", "leaf_alloc");
 
-    private static final String TCC_GUARD = "coordkit_tcc_guard";
-    private static final String SAGA_GUARD = "coordkit_saga_guard";
+    static final String TCC_GUARD = "coordkit_tcc_guard";
+    static final String SAGA_GUARD = "coordkit_saga_guard";
 
     /** Nothing purges these. */
     private static final List<String> KEPT =
@@ -63,22 +62,18 @@ final class TableChecks {
         this.list = list;
         this.sql = sql;
         this.dialect = sql.dialect();
-        this.schema = store.settings().text(store.keyStart() + "schema");
+        this.schema = store.schema();
     }
 
     void all() {
         switch (store.use()) {
-            case LOCKS -> needed(Scripts.LOCKS, Scripts.LOCKS.tables());
-            case WORKERS -> needed(Scripts.IDS, List.of("coordkit_worker_lease"));
-            case RANGES -> needed(Scripts.IDS, List.of(rangeTable()));
-            case LOG -> needed(Scripts.LOG, Scripts.LOG.tables());
-            case XA -> needed(Scripts.XA, List.of("coordkit_xa_resource"));
+            case LOCKS -> needed(Scripts.LOCKS, store.tables());
+            case WORKERS, RANGES -> needed(Scripts.IDS, store.tables());
+            case LOG -> needed(Scripts.LOG, store.tables());
+            case XA -> needed(Scripts.XA, store.tables());
             case PARTICIPANTS -> guards();
-            case SAGAS -> needed(Scripts.SAGAS, List.of("coordkit_saga", "coordkit_saga_process"));
-            case OUTBOX -> needed(Scripts.OUTBOX, Scripts.OUTBOX.tables());
-        }
-        if (store.use() == Use.XA && store.settings().flag("one-phase").orElse(false)) {
-            needed(Scripts.XA, List.of("coordkit_xa_outcome"));
+            case SAGAS -> needed(Scripts.SAGAS, store.tables());
+            case OUTBOX -> needed(Scripts.OUTBOX, store.tables());
         }
         if (store.use() == Use.PARTICIPANTS) {
             list.check(
@@ -105,14 +100,6 @@ final class TableChecks {
         if (existing.contains(TCC_GUARD) || existing.isEmpty()) {
             needed(Scripts.TCC, List.of(TCC_GUARD));
         }
-    }
-
-    private String rangeTable() {
-        return switch (store.settings().choice("table", SqlRangeTable.class).orElse(SqlRangeTable.ID_GENERATOR)) {
-            case ID_GENERATOR -> "id_generator";
-            case LEAF_ALLOC -> "leaf_alloc";
-            case AUTO_INCREMENT -> "id_ticket_tag";
-        };
     }
 
     private void needed(Scripts part, List<String> names) {
