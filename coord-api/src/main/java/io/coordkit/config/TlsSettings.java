@@ -1,14 +1,11 @@
 package io.coordkit.config;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.tls.TlsFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.security.KeyException;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -27,7 +24,7 @@ public record TlsSettings(Optional<TrustManagerFactory> trust, Optional<KeyManag
     public static final TlsSettings NONE = new TlsSettings(Optional.empty(), Optional.empty());
 
     /**
-     * Reads the settings, and the files that they name.
+     * Reads the settings, and the files that they name. If these are renewed, new connections use them.
      *
      * @throws ConfigurationException if a file cannot be used; the message names the file
      */
@@ -53,19 +50,8 @@ public record TlsSettings(Optional<TrustManagerFactory> trust, Optional<KeyManag
     }
 
     private static TrustManagerFactory trust(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry(Integer.toString(trusted.size()), certificate);
-            }
-            if (trusted.size() == 0) {
-                throw new ConfigurationException("ca '" + file + "' contains no certificate");
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(trusted);
-            return factory;
+        try {
+            return TlsFiles.trust(file);
         } catch (IOException | GeneralSecurityException e) {
             throw new ConfigurationException("ca '" + file + "' must be a PEM file of certificates: " + e, e);
         }
@@ -73,10 +59,9 @@ public record TlsSettings(Optional<TrustManagerFactory> trust, Optional<KeyManag
 
     private static KeyManagerFactory keys(Path file, char[] password) {
         try {
-            KeyStore store = KeyStore.getInstance(file.toFile(), password);
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(store, password);
-            return factory;
+            return TlsFiles.keyStore(file, password);
+        } catch (KeyException e) {
+            throw new ConfigurationException("keystore cannot be used: " + e.getMessage(), e);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new ConfigurationException(
                     "keystore '" + file + "' cannot be opened with keystore-password: " + e, e);

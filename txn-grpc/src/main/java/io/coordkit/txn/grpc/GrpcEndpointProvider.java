@@ -1,9 +1,12 @@
 package io.coordkit.txn.grpc;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.tls.TlsFiles;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.grpc.Channel;
@@ -16,9 +19,12 @@ import io.grpc.TlsChannelCredentials;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Connects coordinators to remote participants by gRPC. When an endpoint is closed, its channel is closed too. A
@@ -42,6 +48,7 @@ import java.util.Set;
  */
 public final class GrpcEndpointProvider implements BranchEndpointProvider {
     private static final String ENCRYPTED = "grpcs";
+    private static final Pattern OLDER_KEY = Pattern.compile("BEGIN [A-Z]+ PRIVATE KEY");
     private static final String FORMS = "grpc://host:port, grpcs://host:port for TLS, or either scheme with a target of"
             + " gRPC, such as grpcs:dns:///host:port";
 
@@ -104,17 +111,26 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider {
         }
         try {
             if (ca.isPresent()) {
-                tls.trustManager(ca.get());
+                tls.trustManager(TlsFiles.trust(ca.get().toPath()).getTrustManagers());
             }
             if (certificate.isPresent() && key.isPresent()) {
-                tls.keyManager(certificate.get(), key.get());
+                addKey(tls, certificate.get(), key.get());
             }
             return tls.build();
-        } catch (IOException e) {
+        } catch (IOException | GeneralSecurityException e) {
             throw new ConfigurationException(
-                    "A file for TLS in " + settings.fullKey("ca") + ", certificate or key cannot be read: "
-                            + e.getMessage(),
-                    e);
+                    "A file for TLS in " + settings.fullKey("ca") + ", certificate or key cannot be used: " + e, e);
+        }
+    }
+
+    /** With Bouncy Castle, gRPC itself reads further forms of keys. It reads them only once. */
+    private static void addKey(TlsChannelCredentials.Builder tls, File certificate, File key)
+            throws IOException, GeneralSecurityException {
+        if (key.isFile()
+                && OLDER_KEY.matcher(Files.readString(key.toPath(), ISO_8859_1)).find()) {
+            tls.keyManager(certificate, key);
+        } else {
+            tls.keyManager(TlsFiles.keys(certificate.toPath(), key.toPath()).getKeyManagers());
         }
     }
 

@@ -55,13 +55,13 @@ public final class TxnServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server with TLS.
+     * Starts a server with TLS. If the files are renewed, new connections use them without a restart.
      *
      * @param certificate a PEM file with the server's certificate, followed by those of intermediate authorities
      * @param key a PEM file with its private key, in PKCS#8 without a password
      * @param clientCa a PEM file with the authorities of clients, which must then have a certificate; null for none
      * @throws IOException if the address is in use
-     * @throws ConfigurationException if a file cannot be used
+     * @throws ConfigurationException if a file cannot be used, or the key belongs to another certificate
      */
     public static TxnServer startTls(
             InetSocketAddress address, TxnHandler handler, Path certificate, Path key, @Nullable Path clientCa)
