@@ -18,7 +18,7 @@ public record StoreUse(String part, String address, String data) {
         address = JdbcUrl.place(Secrets.hide(address.strip()).replace("//***@", "//"));
     }
 
-    /** @param tables the qualified names, separated by commas */
+    /** For a SQL database. The tables are qualified names, separated by commas. */
     public static StoreUse ofTables(String part, String url, String tables) {
         return new StoreUse(part, url, (tables.contains(",") ? "tables " : "table ") + tables);
     }

@@ -65,7 +65,7 @@ public final class Stores {
                 .toList();
     }
 
-    /** @param name such as {@code locks} or {@code ids.order} */
+    /** Returns the part with a name such as {@code locks} or {@code ids.order}. */
     public Part part(String name) {
         return new Part(name);
     }
@@ -117,7 +117,7 @@ public final class Stores {
             return opened;
         }
 
-        /** @param tables the qualified names, separated by commas. They replace earlier ones in this database */
+        /** Adds qualified names, separated by commas. They replace earlier ones in this database. */
         public void usesTables(String url, String tables) {
             add(StoreUse.ofTables(name, url, tables));
         }
