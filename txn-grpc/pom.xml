@@ -50,7 +50,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
-      <scope>runtime</scope>
     </dependency>
 
     <dependency>

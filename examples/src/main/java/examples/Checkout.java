@@ -1,30 +1,17 @@
 package examples;
 
+import io.coordkit.Coordkit;
 import io.coordkit.codec.JacksonCodecs;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.core.LogInquiries;
-import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.http.HttpAccess;
-import io.coordkit.txn.http.HttpEndpoints;
-import io.coordkit.txn.http.TxnHandler;
-import io.coordkit.txn.http.TxnServer;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
-import io.coordkit.txn.tcc.TccCoordinator;
 import io.coordkit.txn.tcc.TccSteps;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -44,46 +31,42 @@ public class Checkout {
     static final ParticipantType<Long, String> PAYMENTS =
             ParticipantType.of("payments", JacksonCodecs.of(Long.class), Codec.text());
 
+    private static final int SHOP_PORT = 7700;
     private static final HttpAccess ACCESS = HttpAccess.secret(UUID.randomUUID().toString());
 
-    public static void main(String[] args) throws IOException, InterruptedException {
+    public static void main(String[] args) throws InterruptedException {
         DataSource stockDb = database("stock");
-        try (TxnLog log = SqlTxnLog.using(database("shop"));
-                InquiryEndpoint outcomes = LogInquiries.on(log);
-                TxnServer shop = serve(TxnHandler.inquiries(Map.of("shop", outcomes), ACCESS));
-                InquiryEndpoint askShop = HttpEndpoints.inquiries(url(shop), ACCESS);
-                GuardedParticipant stock = stock(stockDb, askShop);
-                GuardedParticipant payments = payments(database("payments"), askShop);
-                TxnServer warehouse = serve(TxnHandler.participants(Map.of("stock", stock), ACCESS));
-                TxnServer cashier = serve(TxnHandler.participants(Map.of("payments", payments), ACCESS));
-                BranchEndpoint toStock = HttpEndpoints.participant(url(warehouse), ACCESS);
-                BranchEndpoint toPayments = HttpEndpoints.participant(url(cashier), ACCESS);
-                Tcc tcc = TccCoordinator.builder()
-                        .log(log)
-                        .home("shop")
-                        .participant("stock", toStock)
-                        .participant("payments", toPayments)
-                        .open()) {
-            order(tcc, "order-1", new Line("book", 2));
-            order(tcc, "order-1", new Line("book", 2)); // a repeated request is not paid twice
-            order(tcc, "order-2", new Line("book", 5)); // the payment is declined, so the books go back
+        try (Coordkit warehouse = warehouse(stockDb);
+                Coordkit cashier = cashier(database("payments"));
+                Coordkit shop = shop(database("shop"), warehouse.port(), cashier.port())) {
+            order(shop, "order-1", new Line("book", 2));
+            order(shop, "order-1", new Line("book", 2)); // a repeated request is not paid twice
+            order(shop, "order-2", new Line("book", 5)); // the payment is declined, so the books go back
+            shop.awaitIdle(Duration.ofMinutes(1)); // only because this program shows the stock afterwards
         }
         Jdbi.create(stockDb)
                 .useHandle(db -> System.out.println(
                         db.select("SELECT * FROM stock").mapToMap().one()));
     }
 
-    private static void order(Tcc tcc, String gid, Line line) throws InterruptedException {
-        Outcome<String> outcome = tcc.begin(gid)
-                .awaitPhase2(Duration.ofMinutes(1)) // only because this program shows the stock afterwards
-                .run(tx -> {
-                    long cents = tx.call(STOCK, line);
-                    return tx.call(PAYMENTS, cents);
-                });
+    private static void order(Coordkit shop, String gid, Line line) throws InterruptedException {
+        Outcome<String> outcome = shop.tcc().begin(gid).run(tx -> {
+            long cents = tx.call(STOCK, line);
+            return tx.call(PAYMENTS, cents);
+        });
         System.out.println(outcome);
     }
 
-    private static GuardedParticipant stock(DataSource database, InquiryEndpoint askShop) {
+    private static Coordkit shop(DataSource database, int warehousePort, int cashierPort) {
+        return Coordkit.on(database)
+                .name("shop")
+                .participant(STOCK, "http://localhost:" + warehousePort, ACCESS)
+                .participant(PAYMENTS, "http://localhost:" + cashierPort, ACCESS)
+                .listen(new InetSocketAddress("localhost", SHOP_PORT), ACCESS) // for the participants' questions
+                .open();
+    }
+
+    private static Coordkit warehouse(DataSource database) {
         Jdbi.create(database)
                 .useHandle(db -> db.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY,"
                         + " cents INT, free INT, reserved INT) AS VALUES ('book', 1500, 10, 0)"));
@@ -100,15 +83,19 @@ public class Checkout {
                 },
                 (step, line, cents) -> step.handle().execute(move, 0, -line.count(), line.sku()),
                 (step, line, cents) -> step.handle().execute(move, line.count(), -line.count(), line.sku()));
-        return GuardedParticipant.on(database, STOCK, steps)
-                .asks("shop", askShop)
+        return Coordkit.on(database)
+                .serve(STOCK, steps)
+                .asks("shop", "http://localhost:" + SHOP_PORT, ACCESS)
+                .listen(new InetSocketAddress("localhost", 0), ACCESS)
                 .open();
     }
 
-    private static GuardedParticipant payments(DataSource database, InquiryEndpoint askShop) {
-        OutsideGuarantee guarantee = OutsideGuarantee.repeatsAnswers(Duration.ofHours(24));
-        return GuardedParticipant.outside(database, PAYMENTS, new CardPayments(), guarantee)
-                .asks("shop", askShop)
+    private static Coordkit cashier(DataSource database) {
+        KeyGuarantee guarantee = KeyGuarantee.repeatsAnswers(Duration.ofHours(24));
+        return Coordkit.on(database)
+                .serve(PAYMENTS, new CardPayments().withGuarantee(guarantee))
+                .asks("shop", "http://localhost:" + SHOP_PORT, ACCESS)
+                .listen(new InetSocketAddress("localhost", 0), ACCESS)
                 .open();
     }
 
@@ -133,14 +120,6 @@ public class Checkout {
         public void onCancel(OutsideCall call, Long cents, @Nullable String authorisation) {
             System.out.println("Voided " + authorisation);
         }
-    }
-
-    private static TxnServer serve(TxnHandler handler) throws IOException {
-        return TxnServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
-    }
-
-    private static URI url(TxnServer server) {
-        return URI.create("http://localhost:" + server.port());
     }
 
     private static DataSource database(String name) {

@@ -1,17 +1,16 @@
 package examples;
 
+import io.coordkit.Coordkit;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.outbox.SqlOutbox;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 
@@ -19,25 +18,21 @@ import org.h2.jdbcx.JdbcConnectionPool;
 public class Invoices {
 
     public static void main(String[] args) throws InterruptedException, SQLException {
-        CountDownLatch acknowledged = new CountDownLatch(2); // only because this program ends afterwards
-        try (Outbox billing = SqlOutbox.builder(database("billing", "invoices")).open();
-                Outbox shop = SqlOutbox.builder(database("shop", "orders")).open()) {
-            order(shop, "order-1", true);
-            order(shop, "order-2", false);
-            order(shop, "order-3", true);
+        try (Coordkit billing = Coordkit.on(database("billing", "invoices")).open();
+                Coordkit shop = Coordkit.on(database("shop", "orders"))
+                        .destination("billing", message -> deliver(billing.inbox("invoices"), message))
+                        .open()) {
+            order(shop.outbox(), "order-1", true);
+            order(shop.outbox(), "order-2", false);
+            order(shop.outbox(), "order-3", true);
+            shop.awaitIdle(Duration.ofMinutes(1)); // only because this program ends afterwards
+        }
+    }
 
-            // The messages wait in the shop's database until a process delivers them.
-            Inbox inbox = billing.inbox("invoices");
-            shop.deliverTo("billing", message -> {
-                receive(inbox, message); // a real destination calls a broker or a service here
-                if (message.read(Codec.text()).equals("order-1") && message.attempt() == 1) {
-                    throw new IOException("this example loses the first answer"); // Coordkit warns, and repeats
-                }
-                acknowledged.countDown();
-            });
-            if (!acknowledged.await(1, TimeUnit.MINUTES)) {
-                System.out.println("The messages have not arrived yet");
-            }
+    private static void deliver(Inbox inbox, Message message) throws IOException, SQLException {
+        receive(inbox, message); // a real destination calls a broker or a service here
+        if (message.read(Codec.text()).equals("order-1") && message.attempt() == 1) {
+            throw new IOException("this example loses the first answer"); // Coordkit warns, and repeats
         }
     }
 

@@ -15,7 +15,7 @@ public class OrderIds {
         settings.setProperty("coordkit.ids.order.store", database);
         settings.setProperty("coordkit.ids.event.type", "snowflake");
         settings.setProperty("coordkit.ids.event.worker-store", database);
-        settings.setProperty("coordkit.ids.event.window", "PT2S"); // the very first start waits this long
+        settings.setProperty("coordkit.ids.event.window", "2s"); // the very first start waits this long
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(settings))) {
             IdText text = IdText.crockford32().withPrefix("evt_").withCheckDigit();
             for (int i = 0; i < 3; i++) {

@@ -1,14 +1,13 @@
 package examples;
 
+import io.coordkit.Coordkit;
 import io.coordkit.codec.JacksonCodecs;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStatus;
 import io.coordkit.saga.SagaStep;
-import io.coordkit.saga.Sagas;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.saga.SqlSagas;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -67,12 +66,12 @@ public class Shipment {
         DataSource database = JdbcConnectionPool.create("jdbc:h2:mem:shipment;WRITE_DELAY=0", "", "");
         try (Connection connection = database.getConnection();
                 Statement sql = connection.createStatement();
-                Sagas sagas = SqlSagas.builder(database).open().register(SHIPMENT)) {
+                Coordkit kit = Coordkit.on(database).saga(SHIPMENT).open()) {
             sql.execute("CREATE TABLE stock (books INT) AS VALUES 10");
 
-            order(sagas, "order-1", new Order(2, "Lisbon"));
-            order(sagas, "order-1", new Order(2, "Lisbon")); // the same id starts nothing
-            order(sagas, "order-2", new Order(5, "Atlantis")); // the money and the books go back
+            order(kit, "order-1", new Order(2, "Lisbon"));
+            order(kit, "order-1", new Order(2, "Lisbon")); // the same id starts nothing
+            order(kit, "order-2", new Order(5, "Atlantis")); // the money and the books go back
 
             try (ResultSet row = sql.executeQuery("SELECT books FROM stock")) {
                 row.next();
@@ -81,8 +80,8 @@ public class Shipment {
         }
     }
 
-    private static void order(Sagas sagas, String id, Order order) throws InterruptedException {
-        SagaStatus status = sagas.start(SHIPMENT, id, order).await(Duration.ofMinutes(1));
+    private static void order(Coordkit kit, String id, Order order) throws InterruptedException {
+        SagaStatus status = kit.sagas().start(SHIPMENT, id, order).await(Duration.ofMinutes(1));
         System.out.println(id + " is " + status.state() + (status.reason().isEmpty() ? "" : ": " + status.reason()));
     }
 

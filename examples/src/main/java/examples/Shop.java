@@ -1,105 +1,109 @@
 package examples;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.id.IdGenerator;
-import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.segment.SegmentIds;
-import io.coordkit.id.sql.SqlRangeAllocator;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.codec.JacksonCodecs;
 import io.coordkit.lock.Hold;
-import io.coordkit.lock.LockClient;
-import io.coordkit.lock.sql.SqlLocks;
-import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.Message;
+import io.coordkit.saga.KeyGuarantee;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.core.LogInquiries;
-import io.coordkit.txn.core.SqlTxnLog;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.TccCoordinator;
-import io.coordkit.txn.tcc.TccParticipant;
+import io.coordkit.txn.tcc.TccSteps;
+import java.io.IOException;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * A shop with a lock, an id and a Try-Confirm-Cancel transaction, all in one database. An order takes a piece from the
- * stock and a credit from the customer's wallet, or neither. The optional argument is a JDBC URL, such as
- * {@code jdbc:postgresql://localhost/shop?user=shop}.
+ * A shop in one database. An order takes books from the stock and credits from a wallet, or neither. A saga then ships
+ * it, and a message tells the customer. The optional argument is a JDBC URL.
  */
 public class Shop {
-    private static final Duration WAIT = Duration.ofSeconds(10);
+    record Amount(String name, int count) {}
+
+    record Order(long id, String customer, int books) {}
+
+    static final Codec<Order> ORDER = JacksonCodecs.of(Order.class);
+    static final ParticipantType<Amount, Void> STOCK = ParticipantType.of("stock", JacksonCodecs.of(Amount.class));
+    static final ParticipantType<Amount, Void> WALLET = ParticipantType.of("wallet", JacksonCodecs.of(Amount.class));
 
     public static void main(String[] args) throws InterruptedException {
         try (HikariDataSource database = new HikariDataSource()) {
             database.setJdbcUrl(args.length == 0 ? "jdbc:h2:mem:shop;WRITE_DELAY=0" : args[0]);
             fill(database, "example_stock", "book", 5);
-            fill(database, "example_wallet", "customer-1", 2);
-            run(database);
+            fill(database, "example_wallet", "customer-1", 3);
+
+            CoordkitSetup setup = Coordkit.on(database).name("shop");
+            Saga<Order> shipment = shipment(setup);
+            try (Coordkit kit = setup.participant(STOCK, reserving("example_stock"))
+                    .participant(WALLET, reserving("example_wallet"))
+                    .saga(shipment)
+                    .destination("mail", Shop::sendMail)
+                    .open()) {
+                order(kit, shipment, "customer-1", 2);
+                kit.awaitIdle(Duration.ofMinutes(1)); // until confirms, the saga and the mail are done
+                order(kit, shipment, "customer-1", 2); // the wallet has only one credit left
+                kit.awaitIdle(Duration.ofMinutes(1));
+            }
             show(database, "example_stock");
             show(database, "example_wallet");
         }
     }
 
-    private static void run(DataSource database) throws InterruptedException {
-        try (LockClient locks = SqlLocks.using(database);
-                RangeAllocator ranges = SqlRangeAllocator.using(database);
-                IdGenerator ids = SegmentIds.over("order", ranges, CoordObserver.NONE);
-                TxnLog log = SqlTxnLog.using(database);
-                InquiryEndpoint outcomes = LogInquiries.on(log);
-                GuardedParticipant stock = participant(database, "example_stock", outcomes);
-                GuardedParticipant wallet = participant(database, "example_wallet", outcomes);
-                Tcc tcc = TccCoordinator.builder()
-                        .log(log)
-                        .home("shop")
-                        .participant("stock", stock)
-                        .participant("wallet", wallet)
-                        .open()) {
-            for (int i = 0; i < 3; i++) {
-                order(locks, ids, tcc, "customer-1");
-            }
-        }
-    }
-
-    private static void order(LockClient locks, IdGenerator ids, Tcc tcc, String customer) throws InterruptedException {
-        try (Hold hold = locks.mutex("checkout:" + customer).acquire(WAIT)) { // one order at a time for each customer
-            long order = ids.next();
-            Outcome<Long> outcome = tcc.begin("order-" + order)
-                    .awaitPhase2(WAIT) // only because this program shows the tables afterwards
-                    .run(tx -> {
-                        hold.check();
-                        tx.enlist("stock", "book".getBytes(UTF_8));
-                        tx.enlist("wallet", customer.getBytes(UTF_8));
-                        return order;
-                    });
-            if (outcome instanceof Outcome.Committed) {
-                System.out.println("Order " + order + " is sold");
-            } else if (outcome instanceof Outcome.Aborted<Long> aborted) {
-                System.out.println("Order " + order + " is cancelled: " + aborted.reason());
-            } else {
-                System.out.println("Order " + order + " is not decided yet; ask tcc.outcome(gid) later");
-            }
-        }
-    }
-
-    /** Reserves one unit in a row of the table. Then uses that unit, or gives it back. */
-    private static GuardedParticipant participant(DataSource database, String table, InquiryEndpoint outcomes) {
-        String update = "UPDATE " + table + " SET available = available + ?, reserved = reserved + ? WHERE name = ?";
-        TccParticipant<String> steps = TccParticipant.of(
-                (db, call, name) -> { // try
-                    if (db.execute(update + " AND available > 0", -1, 1, name) == 0) {
-                        throw new RefusedException("nothing is left for " + name);
+    static TccSteps<Amount, Void> reserving(String table) {
+        String move = "UPDATE " + table + " SET available = available + ?, reserved = reserved + ? WHERE name = ?";
+        return TccSteps.of(
+                (step, item) -> { // try
+                    int n = item.count();
+                    if (step.handle().execute(move + " AND available >= ?", -n, n, item.name(), n) == 0) {
+                        throw new RefusedException("not enough is left for " + item.name());
                     }
+                    return null; // the type has no result
                 },
-                (db, call, name) -> db.execute(update, 0, -1, name), // confirm
-                (db, call, name) -> db.execute(update, 1, -1, name)); // cancel
-        return GuardedParticipant.on(database, steps, payload -> new String(payload, UTF_8))
-                .name(table)
-                .asks("shop", outcomes) // where it learns the outcome if neither confirm nor cancel arrives
-                .open();
+                (step, item, none) -> step.handle().execute(move, 0, -item.count(), item.name()), // confirm
+                (step, item, none) -> step.handle().execute(move, item.count(), -item.count(), item.name())); // cancel
+    }
+
+    static Saga<Order> shipment(CoordkitSetup setup) {
+        SagaStep<Order, String> label = SagaStep.outside(
+                "label",
+                KeyGuarantee.repeatsAnswers(Duration.ofDays(1)), // what the carrier promises about step.key()
+                Codec.text(),
+                (step, order) -> "parcel-" + order.id(), // a real step calls the carrier, and sends step.key()
+                (step, order, parcel) -> System.out.println("The label of " + parcel + " is void"));
+        SagaStep<Order, Void> announce = SagaStep.local("announce", (step, order) -> {
+            System.out.println("Order " + order.id() + " leaves as " + step.result(label));
+            setup.kit().outbox().send(step.connection(), "mail", order.customer(), ORDER, order);
+        });
+        return Saga.named("shipment", 1, ORDER).step(label).then(announce);
+    }
+
+    static void sendMail(Message message) throws IOException {
+        Order order = message.read(ORDER);
+        System.out.println("Mail to " + order.customer() + ": " + order.books() + " books are on their way");
+    }
+
+    static void order(Coordkit kit, Saga<Order> shipment, String customer, int books) throws InterruptedException {
+        try (Hold hold = kit.locks().mutex("checkout:" + customer).acquire(Duration.ofSeconds(10))) {
+            Order order = new Order(kit.ids("order").next(), customer, books);
+            String gid = "order-" + order.id();
+            Outcome<Order> outcome = kit.tcc()
+                    .begin(gid)
+                    .run(
+                            tx -> {
+                                hold.check();
+                                tx.enlist(STOCK, new Amount("book", books));
+                                tx.enlist(WALLET, new Amount(customer, books));
+                                return order;
+                            },
+                            (connection, sold) -> kit.sagas().start(connection, shipment, gid, sold));
+            System.out.println(outcome);
+        }
     }
 
     private static void fill(DataSource database, String table, String name, int available) {

@@ -63,12 +63,25 @@ class ExamplesTest {
     }
 
     @Test
+    void firstTransaction() throws Throwable {
+        assertThat(printedBy(() -> FirstTransaction.main(new String[0])))
+                .containsExactly(
+                        "Committed[gid=order-1, value=sold]",
+                        "Aborted[gid=order-2, reason=participant 'wallet' refused: no credit is left]",
+                        "{name=book, free=4, held=0}",
+                        "{name=credit, free=0, held=0}");
+    }
+
+    @Test
     void shop() throws Throwable {
-        List<String> lines = printedBy(() -> Shop.main(new String[0]));
-        assertThat(lines)
-                .startsWith("Order 1 is sold", "Order 2 is sold")
-                .endsWith("example_stock: 3 available, 0 reserved", "example_wallet: 0 available, 0 reserved");
-        assertThat(lines.get(2)).startsWith("Order 3 is cancelled").contains("nothing is left for customer-1");
+        assertThat(printedBy(() -> Shop.main(new String[0])))
+                .hasSize(6)
+                .contains("Committed[gid=order-1, value=Order[id=1, customer=customer-1, books=2]]")
+                .containsSubsequence("Order 1 leaves as parcel-1", "Mail to customer-1: 2 books are on their way")
+                .endsWith(
+                        "Aborted[gid=order-2, reason=participant 'wallet' refused: not enough is left for customer-1]",
+                        "example_stock: 3 available, 0 reserved",
+                        "example_wallet: 1 available, 0 reserved");
     }
 
     @Test
@@ -78,7 +91,7 @@ class ExamplesTest {
             throw new TooLate("The default timeout was too short for this machine: " + lines, null);
         }
         assertThat(lines.stream().distinct())
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "Captured 3000 cents of auth-1",
                         "Committed[gid=order-1, value=auth-1]",
                         "Aborted[gid=order-2, reason=participant 'payments' refused: the card is declined]",
@@ -112,10 +125,12 @@ class ExamplesTest {
     @Test
     void invoices() throws Throwable {
         assertThat(printedBy(() -> Invoices.main(new String[0])))
-                .containsExactly(
+                .hasSize(6)
+                .containsSubsequence(
                         "Shop: order-1 is committed",
                         "Shop: order-2 is rolled back, because the card is declined",
-                        "Shop: order-3 is committed",
+                        "Shop: order-3 is committed")
+                .containsSubsequence(
                         "Billing: order-1 gets an invoice",
                         "Billing: order-1 is a duplicate",
                         "Billing: order-3 gets an invoice");

@@ -34,10 +34,13 @@ class PagesTest {
     }
 
     @Test
-    void theProgramOfTheReadme_isWhole() throws IOException {
-        assertThat("package examples;\n\n"
-                        + matches("(?s)```java\n(.*?)```", README).get(0))
-                .isEqualTo(Files.readString(SOURCES.resolve("FirstLock.java")));
+    void theProgramsOfTheReadme_areWhole_andHaveAtMostFiftyLines() throws IOException {
+        assertThat(matches("(?s)```java\n(.*?)```", README))
+                .map(program -> "package examples;\n\n" + program)
+                .containsExactly(
+                        Files.readString(SOURCES.resolve("FirstLock.java")),
+                        Files.readString(SOURCES.resolve("FirstTransaction.java")))
+                .allSatisfy(program -> assertThat(program.lines()).hasSizeLessThanOrEqualTo(50));
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.coordkit;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.internal.Modules;
+import io.coordkit.internal.OpenParts;
 import io.coordkit.internal.Stores;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
@@ -11,38 +13,41 @@ import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
+import java.time.Duration;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point to the locks, id generators and transaction coordinators of one application. Create it from
- * properties with {@link #open}, or from existing objects with {@link #builder}.
+ * The entry point to the locks, ids, transactions, sagas and messages of one application. The usual way in is {@link #on},
+ * with the application's database. {@link #open} takes settings alone, and {@link #builder} takes existing objects.
  *
- * <p>{@link #close} closes everything that {@link #open} has opened, starting with the transaction coordinators. It
- * never closes objects that were passed to the builder. Thread-safe.
+ * <p>{@link #close} closes everything that the kit has opened. It never closes a data source, a client or an object that
+ * was passed to the builder.
+ *
+ * <p>A kit from {@link #on} has every part, and opens an undeclared one when you first ask for it. That call needs a free
+ * connection, and can throw what {@link CoordkitSetup#open} throws. The next call then tries again. Thread-safe.
  */
-public final class Coordkit implements AutoCloseable {
-    private final @Nullable LockClient locks;
-    private final Map<String, IdGenerator> ids;
-    private final @Nullable Tcc tcc;
-    private final @Nullable TwoPhase twoPhase;
-    private final @Nullable Outbox outbox;
-    private final @Nullable Sagas sagas;
-    private final Deque<AutoCloseable> opened;
+public final class Coordkit implements AutoCloseable, OpenParts {
+    private final KitParts parts;
 
-    private Coordkit(Builder builder) {
-        locks = builder.locks;
-        ids = Map.copyOf(builder.ids);
-        tcc = builder.tcc;
-        twoPhase = builder.twoPhase;
-        outbox = builder.outbox;
-        sagas = builder.sagas;
-        opened = builder.opened;
+    Coordkit(KitParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Begins to describe a service that keeps locks, ids, transactions, sagas and messages in its own database.
+     *
+     * @param database a pool for PostgreSQL, MySQL, MariaDB or H2. The caller closes it, after the kit
+     */
+    public static CoordkitSetup on(DataSource database) {
+        return new CoordkitSetup(database);
     }
 
     /**
@@ -66,6 +71,7 @@ public final class Coordkit implements AutoCloseable {
      *     numbers are taken
      */
     public static Coordkit open(CoordkitConfig config, CoordObserver observer) {
+        Modules.requireOneVersion();
         Builder builder = builder();
         Settings settings = config.settings();
         try {
@@ -93,6 +99,7 @@ public final class Coordkit implements AutoCloseable {
      * @throws IllegalStateException if no locks were configured
      */
     public LockClient locks() {
+        LockClient locks = parts.part(LockClient.class);
         if (locks == null) {
             throw new IllegalStateException("No locks configured: set coordkit.locks.uri or call builder().locks(...)");
         }
@@ -105,17 +112,21 @@ public final class Coordkit implements AutoCloseable {
      * @throws IllegalStateException if no generator was configured for the tag
      */
     public IdGenerator ids(String tag) {
-        IdGenerator generator = ids.get(tag);
+        IdGenerator generator = parts.ids(tag);
         if (generator == null) {
-            throw new IllegalStateException("No ids configured for tag '" + tag + "', only for " + ids.keySet()
+            throw new IllegalStateException("No ids configured for tag '" + tag + "', only for " + idTags()
                     + ": set coordkit.ids." + tag + ".type or call builder().ids(...)");
         }
         return generator;
     }
 
-    /** Returns the tags that have an id generator, in alphabetical order. */
+    /** Returns the tags that have an open id generator, in alphabetical order. */
     public List<String> idTags() {
-        return ids.keySet().stream().sorted().toList();
+        return parts.open().stream()
+                .filter(IdGenerator.class::isInstance)
+                .map(generator -> ((IdGenerator) generator).tag())
+                .sorted()
+                .toList();
     }
 
     /**
@@ -124,6 +135,7 @@ public final class Coordkit implements AutoCloseable {
      * @throws IllegalStateException if no TCC coordinator was configured
      */
     public Tcc tcc() {
+        Tcc tcc = parts.part(Tcc.class);
         if (tcc == null) {
             throw new IllegalStateException("No TCC configured: set coordkit.tcc.* or call builder().tcc(...)");
         }
@@ -136,6 +148,7 @@ public final class Coordkit implements AutoCloseable {
      * @throws IllegalStateException if no such coordinator was configured
      */
     public TwoPhase twoPhase() {
+        TwoPhase twoPhase = parts.part(TwoPhase.class);
         if (twoPhase == null) {
             throw new IllegalStateException(
                     "No two-phase commit configured: set coordkit.two-phase.* or call builder().twoPhase(...)");
@@ -149,6 +162,7 @@ public final class Coordkit implements AutoCloseable {
      * @throws IllegalStateException if no outbox was configured
      */
     public Outbox outbox() {
+        Outbox outbox = parts.part(Outbox.class);
         if (outbox == null) {
             throw new IllegalStateException(
                     "No outbox or inbox configured: add the module txn-outbox, and set coordkit.outbox.database"
@@ -167,11 +181,13 @@ public final class Coordkit implements AutoCloseable {
     }
 
     /**
-     * Returns the sagas. Pass your definitions to {@link Sagas#register} when the application starts.
+     * Returns the sagas. Declare your definitions by {@link CoordkitSetup#saga}, or pass them to {@link Sagas#register}
+     * when the application starts.
      *
      * @throws IllegalStateException if no sagas were configured
      */
     public Sagas sagas() {
+        Sagas sagas = parts.part(Sagas.class);
         if (sagas == null) {
             throw new IllegalStateException(
                     "No sagas configured: add the module txn-saga, and set coordkit.sagas.database"
@@ -181,12 +197,40 @@ public final class Coordkit implements AutoCloseable {
     }
 
     /**
-     * Closes everything that {@link #open} has opened, in reverse order. Before that, running deliveries and steps of
-     * sagas get 5 s to end, and can still use every part. Idempotent.
+     * Returns the port on which the kit {@linkplain CoordkitSetup#listen listens}.
+     *
+     * @throws IllegalStateException if it has no server
+     */
+    public int port() {
+        return parts.port()
+                .orElseThrow(() -> new IllegalStateException("This Coordkit has no server: call listen(...)"));
+    }
+
+    /**
+     * Waits until all confirms, cancels, sagas and messages are done, also those that they start. This is for tests and
+     * short programs: it reads the tables again and again, and a busy service is never idle. It also waits for the work
+     * of other processes in the same tables, but not for sagas and messages in the database of another service.
+     *
+     * @throws io.coordkit.txn.TxnException if work is still open after the limit. The message lists that work, with the
+     *     last errors
+     */
+    public void awaitIdle(Duration limit) throws InterruptedException {
+        OpenWork.await(parts::open, limit);
+    }
+
+    /** Internal: lets the console find the open parts. Applications should not call this method. */
+    @Override
+    public List<Object> openParts() {
+        return parts.open();
+    }
+
+    /**
+     * Closes everything that the kit has opened. Before that, running deliveries, steps and served calls get 5 s to end,
+     * and can still use every part. The next start or another process continues unfinished work. Idempotent.
      */
     @Override
     public void close() {
-        Parts.closeAll(opened);
+        parts.close();
     }
 
     /** Collects the locks, id generators and transaction coordinators of a {@link Coordkit}. Not thread-safe. */
@@ -265,7 +309,14 @@ public final class Coordkit implements AutoCloseable {
                 }
                 locks.guarantees().require(required);
             }
-            return new Coordkit(this);
+            Map<Class<?>, Object> given = new LinkedHashMap<>();
+            given.put(LockClient.class, locks);
+            given.put(Tcc.class, tcc);
+            given.put(TwoPhase.class, twoPhase);
+            given.put(Sagas.class, sagas);
+            given.put(Outbox.class, outbox);
+            given.values().removeIf(Objects::isNull);
+            return new Coordkit(new GivenParts(given, Map.copyOf(ids), opened));
         }
     }
 }

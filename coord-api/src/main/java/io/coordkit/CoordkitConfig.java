@@ -1,6 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.config.Settings;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -14,8 +15,8 @@ import java.util.TreeMap;
  * <tr><td>{@code coordkit.key-prefix}</td><td>the prefix of all keys in Redis, etcd and ZooKeeper, unless a part sets
  * its own</td></tr>
  * <tr><td>{@code coordkit.locks.uri}</td><td>the lock store, for example {@code redis://localhost:6379}</td></tr>
- * <tr><td>{@code coordkit.locks.ttl}</td><td>how long the store keeps a lock that is not renewed; an ISO-8601 duration,
- * default {@code PT30S}</td></tr>
+ * <tr><td>{@code coordkit.locks.ttl}</td><td>how long the store keeps a lock that is not renewed; a duration,
+ * default {@code 30s}</td></tr>
  * <tr><td>{@code coordkit.locks.hand-overs}</td><td>how many times in a row a lock may pass between threads of one
  * process without a call to the store; 0 to 1023, default 64</td></tr>
  * <tr><td>{@code coordkit.locks.fair}</td><td>{@code true} to serve all waiters in the order of their requests; default
@@ -33,13 +34,13 @@ import java.util.TreeMap;
  * <p>{@link Coordkit#open} refuses unknown keys that begin with {@code coordkit.}. Immutable.
  */
 public final class CoordkitConfig {
-    private static final String PREFIX = "coordkit.";
+    static final String PREFIX = "coordkit.";
 
     private final Map<String, Object> values;
 
     private final Map<String, Object> clients;
 
-    private CoordkitConfig(Map<String, Object> values, Map<String, Object> clients) {
+    CoordkitConfig(Map<String, Object> values, Map<String, Object> clients) {
         this.values = values;
         this.clients = clients;
     }
@@ -82,6 +83,23 @@ public final class CoordkitConfig {
      */
     public CoordkitConfig withClients(Map<String, ?> objects) {
         return new CoordkitConfig(values, Map.copyOf(objects));
+    }
+
+    /** Returns these settings and clients together with others, which replace those of the same name. */
+    CoordkitConfig and(CoordkitConfig others) {
+        CoordkitConfig both = new CoordkitConfig(new TreeMap<>(values), new TreeMap<>(clients));
+        both.values.putAll(others.values);
+        both.clients.putAll(others.clients);
+        return both;
+    }
+
+    /** The keys lack {@link #PREFIX}. */
+    Map<String, Object> values() {
+        return Collections.unmodifiableMap(values);
+    }
+
+    Map<String, Object> clients() {
+        return Collections.unmodifiableMap(clients);
     }
 
     Settings settings() {

@@ -5,6 +5,7 @@ import io.coordkit.config.internal.Nearest;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.Modules;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.WorkGate;
@@ -40,11 +41,7 @@ final class Parts {
     static void open(Settings settings, CoordObserver observer, Coordkit.Builder builder, Stores stores) {
         settings.refuseNamesOtherThan(
                 Set.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "schema", "key-prefix"));
-        Map<String, String> shared = new HashMap<>();
-        settings.text("schema").ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
-        KeyPrefix.of(settings, "")
-                .name()
-                .ifPresent(prefix -> shared.putAll(Map.of("key-prefix", prefix, "worker-key-prefix", prefix)));
+        Map<String, String> shared = shared(settings);
         Settings ids = settings.below("ids");
         Map<String, IdGeneratorProvider> providers = new TreeMap<>();
         for (String tag : ids.names()) {
@@ -79,7 +76,7 @@ final class Parts {
                     .findFirst()
                     .orElseThrow(() -> ServiceFiles.notFound(
                             OutboxProvider.class,
-                            "coordkit.outbox is set, but no outbox module is on the class path; add txn-outbox"));
+                            "No outbox module is on the class path; " + Modules.add("txn-outbox")));
             Outbox outbox = stores.part("outbox").open(() -> provider.open(outboxSettings, observer));
             builder.opened.push(outbox);
             builder.outbox(outbox);
@@ -91,8 +88,7 @@ final class Parts {
             TccProvider provider = ServiceLoader.load(TccProvider.class)
                     .findFirst()
                     .orElseThrow(() -> ServiceFiles.notFound(
-                            TccProvider.class,
-                            "coordkit.tcc is set, but no TCC module is on the class path; add txn-tcc"));
+                            TccProvider.class, "No TCC module is on the class path; " + Modules.add("txn-tcc")));
             Tcc tcc = stores.part("tcc").open(() -> provider.open(tccSettings, observer));
             builder.opened.push(tcc);
             builder.tcc(tcc);
@@ -103,10 +99,9 @@ final class Parts {
         if (!twoPhaseSettings.names().isEmpty()) {
             TwoPhaseProvider provider = ServiceLoader.load(TwoPhaseProvider.class)
                     .findFirst()
-                    .orElseThrow(
-                            () -> ServiceFiles.notFound(
-                                    TwoPhaseProvider.class,
-                                    "coordkit.two-phase is set, but no two-phase commit module is on the class path; add txn-2pc"));
+                    .orElseThrow(() -> ServiceFiles.notFound(
+                            TwoPhaseProvider.class,
+                            "No two-phase commit module is on the class path; " + Modules.add("txn-2pc")));
             TwoPhase twoPhase = stores.part("two-phase").open(() -> provider.open(twoPhaseSettings, observer));
             builder.opened.push(twoPhase);
             builder.twoPhase(twoPhase);
@@ -119,8 +114,7 @@ final class Parts {
             SagaProvider provider = ServiceLoader.load(SagaProvider.class)
                     .findFirst()
                     .orElseThrow(() -> ServiceFiles.notFound(
-                            SagaProvider.class,
-                            "coordkit.sagas is set, but no saga module is on the class path; add txn-saga"));
+                            SagaProvider.class, "No saga module is on the class path; " + Modules.add("txn-saga")));
             Sagas sagas = stores.part("sagas").open(() -> provider.open(sagaSettings, observer));
             builder.opened.push(sagas);
             builder.sagas(sagas);
@@ -130,6 +124,16 @@ final class Parts {
         // All generators have started, and get ready in parallel. So waiting for them one after the other takes only as
         // long as the slowest one needs.
         generators.forEach(IdGenerator::awaitReady);
+    }
+
+    /** Returns the defaults that all parts get. */
+    static Map<String, String> shared(Settings settings) {
+        Map<String, String> shared = new HashMap<>();
+        settings.text("schema").ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
+        KeyPrefix.of(settings, "")
+                .name()
+                .ifPresent(prefix -> shared.putAll(Map.of("key-prefix", prefix, "worker-key-prefix", prefix)));
+        return shared;
     }
 
     private static IdGeneratorProvider generatorProvider(String tag, String type) {
@@ -144,7 +148,9 @@ final class Parts {
         if (known.contains(Nearest.plain(type))) {
             throw ServiceFiles.notFound(
                     IdGeneratorProvider.class,
-                    key + " is '" + type + "', but its module is not on the class path; add id-" + Nearest.plain(type));
+                    "Ids '" + tag + "' have the type '" + type + "' (" + key
+                            + "), but its module is not on the class path; "
+                            + Modules.add("id-" + Nearest.plain(type)));
         }
         throw new ConfigurationException(key + " must be one of " + String.join(", ", known) + ", was '" + type + "'"
                 + Nearest.hint(type, known));

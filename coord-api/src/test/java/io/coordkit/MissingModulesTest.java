@@ -3,7 +3,9 @@ package io.coordkit;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Proxy;
 import java.util.Map;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +26,23 @@ class MissingModulesTest {
                     .isThrownBy(() -> kit.inbox("billing"))
                     .withMessageContainingAll("inbox", "txn-outbox", "coordkit.outbox.database");
         }
+    }
+
+    @Test
+    void partsOnADatabase_nameTheCoordinatesOfTheirModule() {
+        DataSource unused = (DataSource) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
+                    throw new AssertionError("The database was asked: " + method);
+                });
+        try (Coordkit kit = Coordkit.on(unused).open()) {
+            assertThatThrownBy(kit::locks).hasMessageContaining("io.coordkit:lock-sql");
+            assertThatThrownBy(() -> kit.ids("order")).hasMessageContaining("io.coordkit:id-segment");
+            assertThatThrownBy(kit::tcc).hasMessageContaining("io.coordkit:txn-tcc");
+            assertThatThrownBy(kit::sagas).hasMessageContaining("io.coordkit:txn-saga");
+            assertThatThrownBy(kit::outbox).hasMessageContaining("io.coordkit:txn-outbox");
+        }
+        assertThatThrownBy(Coordkit.on(unused).set("coordkit.locks.uri", "etcd://localhost:1")::open)
+                .hasMessageContaining("io.coordkit:lock-etcd");
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.coordkit.benchmarks;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Codec;
@@ -13,7 +14,6 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.TccCoordinator;
 import java.lang.management.ManagementFactory;
@@ -64,7 +64,7 @@ final class OverloadTable {
         try (TxnLog log = SqlTxnLog.using(pool);
                 InquiryEndpoint inquiries = LogInquiries.on(log);
                 GuardedParticipant card = GuardedParticipant.outside(
-                                pool, CARD, provider, OutsideGuarantee.repeatsAnswers(Duration.ofHours(1)))
+                                pool, CARD, provider, KeyGuarantee.repeatsAnswers(Duration.ofHours(1)))
                         .asks("default", inquiries)
                         .open();
                 Tcc tcc = TccCoordinator.builder()

@@ -1,6 +1,8 @@
 package io.coordkit.benchmarks;
 
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;
@@ -45,6 +47,7 @@ public class TccBenchmark {
     static final long ROUND_TRIP_MILLIS = 20;
 
     private static final String PARTICIPANT = "far";
+    private static final ParticipantType<byte[], Void> TYPE = ParticipantType.of(PARTICIPANT, Codec.bytes());
     private static final int WRITTEN_BYTES = 150;
     private static final BranchCall CALL = new BranchCall(
             "floor",
@@ -95,7 +98,7 @@ public class TccBenchmark {
     public Outcome<Integer> answer() throws InterruptedException {
         Outcome<Integer> outcome = tcc.begin("bench-" + UUID.randomUUID()).run(tx -> {
             for (int i = 0; i < branches; i++) {
-                tx.enlist(PARTICIPANT, new byte[100]);
+                tx.enlist(TYPE, new byte[100]);
             }
             return branches;
         });

@@ -1,7 +1,9 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.spi.TxnLog;
@@ -58,7 +60,8 @@ final class TccRates {
         AtomicLong number = new AtomicLong();
         return thread -> () -> {
             Outcome<Integer> outcome = tcc.begin(run + number.incrementAndGet()).run(tx -> {
-                participants.forEach(participant -> tx.enlist(participant, new byte[100]));
+                participants.forEach(
+                        participant -> tx.enlist(ParticipantType.of(participant, Codec.bytes()), new byte[100]));
                 return participants.size();
             });
             if (!(outcome instanceof Outcome.Committed)) {

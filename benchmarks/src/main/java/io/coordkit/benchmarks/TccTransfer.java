@@ -3,7 +3,9 @@ package io.coordkit.benchmarks;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -12,7 +14,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
-import io.coordkit.txn.tcc.TccParticipant;
+import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,8 @@ final class TccTransfer implements AutoCloseable {
     static final BiFunction<String, BranchEndpoint, BranchEndpoint> DIRECTLY = (name, participant) -> participant;
 
     private static final List<String> PARTICIPANTS = List.of("from", "to");
+    private static final Codec<Integer> ACCOUNT = Codec.of(
+            account -> account.toString().getBytes(US_ASCII), bytes -> Integer.valueOf(new String(bytes, US_ASCII)));
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Bank bank;
@@ -52,15 +56,16 @@ final class TccTransfer implements AutoCloseable {
         this.bank = bank;
         log = SqlTxnLog.using(source);
         inquiries = LogInquiries.on(log);
-        TccParticipant<Integer> steps = TccParticipant.of(
-                (handle, call, account) -> handle.execute(Bank.TRY, account),
-                (handle, call, account) -> handle.execute(Bank.CONFIRM, account),
-                (handle, call, account) -> handle.execute(Bank.CANCEL, account));
+        TccSteps<Integer, Void> steps = TccSteps.of(
+                (step, account) -> {
+                    step.handle().execute(Bank.TRY, account);
+                    return null;
+                },
+                (step, account, none) -> step.handle().execute(Bank.CONFIRM, account),
+                (step, account, none) -> step.handle().execute(Bank.CANCEL, account));
         TccCoordinator.Builder builder = TccCoordinator.builder().log(log).lease(lease);
         for (String name : PARTICIPANTS) {
-            GuardedParticipant participant = GuardedParticipant.on(
-                            source, steps, bytes -> Integer.valueOf(new String(bytes, US_ASCII)))
-                    .name(name)
+            GuardedParticipant participant = GuardedParticipant.on(source, ParticipantType.of(name, ACCOUNT), steps)
                     .asks("default", inquiries)
                     .open();
             participants.add(participant);
@@ -78,8 +83,7 @@ final class TccTransfer implements AutoCloseable {
                 .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     for (String participant : PARTICIPANTS) {
-                        tx.enlist(
-                                participant, Integer.toString(Bank.anyAccount()).getBytes(US_ASCII));
+                        tx.enlist(ParticipantType.of(participant, ACCOUNT), Bank.anyAccount());
                     }
                     return PARTICIPANTS.size();
                 });

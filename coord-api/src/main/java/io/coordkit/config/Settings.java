@@ -1,10 +1,10 @@
 package io.coordkit.config;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.Durations;
 import io.coordkit.config.internal.Nearest;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -167,18 +167,16 @@ public final class Settings {
     }
 
     /**
-     * Returns the value as a duration, if it is set. Durations have the ISO-8601 format, for example {@code PT30S}.
+     * Returns the value as a duration, if it is set. It is a whole number with a unit, such as {@code 500ms}, {@code
+     * 30s}, {@code 5m}, {@code 2h} or {@code 7d}, or has the ISO-8601 format, such as {@code PT30S}.
      *
      * @throws ConfigurationException if the value is malformed
      */
     public Optional<Duration> duration(String key) {
-        return parsed(key, "a duration such as PT30S", value -> {
-            try {
-                return Duration.parse(value);
-            } catch (DateTimeParseException e) {
-                throw new IllegalArgumentException(e);
-            }
-        });
+        return parsed(
+                key,
+                "a duration such as 30s, 5m, 500ms or PT30S",
+                value -> Durations.withUnit(value).orElseThrow(() -> new IllegalArgumentException("no duration")));
     }
 
     /**

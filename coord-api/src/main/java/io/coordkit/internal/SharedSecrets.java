@@ -64,9 +64,14 @@ public final class SharedSecrets {
         return secrets.isEmpty();
     }
 
+    /** Returns the secret that clients send. There must be one. */
+    public String sent() {
+        return secrets.get(0);
+    }
+
     /** Returns the value that clients send in the header {@code authorization}. There must be a secret. */
     public String authorization() {
-        return SCHEME + secrets.get(0);
+        return SCHEME + sent();
     }
 
     /**

@@ -107,7 +107,7 @@ public final class VersionConflict {
         }
     }
 
-    private static String fileName(URL location) {
+    static String fileName(URL location) {
         String path = location.getPath().replaceAll("!?/$", "");
         return path.substring(path.lastIndexOf('/') + 1);
     }

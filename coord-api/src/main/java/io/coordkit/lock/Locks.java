@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.Modules;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
@@ -46,6 +47,7 @@ public final class Locks {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static LockClient open(String uri, Settings settings, CoordObserver observer) {
+        Modules.requireOneVersion();
         Optional<Object> client = settings.client(uri);
         Supplier<LockBackend> store = client.isPresent()
                 ? () -> StoreUri.using(
@@ -130,6 +132,7 @@ public final class Locks {
      */
     public static LockClient on(LockBackend backend, LockOptions options, LockRuntime runtime) {
         try {
+            Modules.requireOneVersion();
             requireFair(backend, options);
         } catch (ConfigurationException e) {
             runtime.close();

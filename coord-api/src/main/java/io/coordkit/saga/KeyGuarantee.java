@@ -3,13 +3,14 @@ package io.coordkit.saga;
 import java.time.Duration;
 
 /**
- * What an outside service guarantees about its idempotency keys, and for how long. This decides how a saga compensates a
- * call whose outcome is unknown. Immutable.
+ * What an outside service guarantees about its idempotency keys, and for how long. This decides how a saga or a
+ * participant of TCC transactions undoes a call whose outcome is unknown. For TCC, the action is the try, and the
+ * compensation is the cancel. Immutable.
  *
  * <p>Every service must carry out the calls with one key at most once, even if they arrive at the same time. That is not
  * enough, because an action can arrive after its compensation. So the service must also give one of these guarantees.
  *
- * <p>A saga repeats a call only while the service remembers its key. After that, the saga needs attention. A
+ * <p>Coordkit repeats a call only while the service remembers its key. After that, the call needs attention. A
  * repeat takes time to arrive, so subtract a margin from the time that the service promises.
  */
 public final class KeyGuarantee {
@@ -27,8 +28,8 @@ public final class KeyGuarantee {
     }
 
     /**
-     * The service gives each repeated action the answer of the first one, even if that was a refusal. If the saga aborts
-     * without an answer, it repeats the action until it gets one. It compensates only if the action has succeeded.
+     * The service gives each repeated action the answer of the first one, even if that was a refusal. After an abort
+     * without an answer, Coordkit repeats the action until it gets one. It compensates only if the action has succeeded.
      *
      * @param memory how long after its first call the service remembers a key at least; 1 second or longer
      */
@@ -37,7 +38,7 @@ public final class KeyGuarantee {
     }
 
     /**
-     * The service can undo an action by its key, even before the action has arrived. It then refuses that key. The saga
+     * The service can undo an action by its key, even before the action has arrived. It then refuses that key. Coordkit
      * compensates whenever the action may have begun, with or without a result.
      *
      * @param memory how long after its first call the service remembers a key at least; 1 second or longer

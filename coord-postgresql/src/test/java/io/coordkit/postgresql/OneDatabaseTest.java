@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of the shop runs on PostgreSQL, with only the dependencies of this module and the test kit. */
+/** The example of the shop runs on PostgreSQL, with only the dependencies of this module, JSON and the test kit. */
 class OneDatabaseTest {
 
     @Test
@@ -33,7 +33,8 @@ class OneDatabaseTest {
             } finally {
                 shop.destroyForcibly();
             }
-            assertThat(Files.readString(output.toPath())).contains("example_stock: 3 available, 0 reserved");
+            assertThat(Files.readString(output.toPath()))
+                    .contains("example_stock: 3 available, 0 reserved", "2 books are on their way");
         }
     }
 }

@@ -1,5 +1,7 @@
 package examples.shop;
 
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.Sagas;
 import io.coordkit.spring.OnCancel;
 import io.coordkit.spring.OnConfirm;
 import io.coordkit.spring.OnTry;
@@ -11,9 +13,13 @@ class OrderSteps {
     record Order(Line line, long price) {}
 
     private final Purchases purchases;
+    private final Sagas sagas;
+    private final Saga<Long> shipment;
 
-    OrderSteps(Purchases purchases) {
+    OrderSteps(Purchases purchases, Sagas sagas, Saga<Long> shipment) {
         this.purchases = purchases;
+        this.sagas = sagas;
+        this.shipment = shipment;
     }
 
     @OnTry
@@ -28,6 +34,7 @@ class OrderSteps {
     @OnConfirm
     void confirm(Order order, Long id) {
         purchases.findById(id).orElseThrow().confirmed = true;
+        sagas.startInTransaction(shipment, "shipment-" + id, id);
     }
 
     @OnCancel

@@ -14,4 +14,6 @@ class Purchase {
     int quantity;
     long total;
     boolean confirmed;
+    boolean packed;
+    int mails;
 }

@@ -37,6 +37,8 @@ class ShopAndWarehouseTest {
         shop = new Service(Shop.class, logs);
         warehouse = new Service(Warehouse.class, logs);
         shop.set("coordkit.tcc.participants.stock", warehouse.url("/coordkit"));
+        shop.set("coordkit.sagas.lease", "5s");
+        shop.set("coordkit.outbox.lease", "5s");
         warehouse.set("coordkit.participants.logs.shop.url", shop.url("/coordkit"));
     }
 
@@ -79,15 +81,17 @@ class ShopAndWarehouseTest {
 
             // These rows stay while a transaction is open. None opens again, because the customers are gone.
             Patiently.await(
-                    "the end of all transactions",
+                    "the end of all transactions, sagas and messages",
                     PATIENCE,
-                    () -> orders.queryForList("SELECT id FROM purchase WHERE NOT confirmed")
+                    () -> orders.queryForList("SELECT id FROM purchase WHERE NOT confirmed OR mails = 0")
                                     .isEmpty()
                             && stock.queryForList("SELECT sku FROM stock WHERE reserved <> 0")
                                     .isEmpty());
             List<Purchase> stored = orders.query(
                     "SELECT id, sku, quantity FROM purchase",
                     (row, number) -> new Purchase(row.getLong(1), row.getString(2), row.getInt(3)));
+            assertThat(orders.queryForList("SELECT id FROM purchase WHERE mails <> 1 OR NOT packed"))
+                    .isEmpty();
             assertThat(accepted).doesNotHaveDuplicates().isSubsetOf(stored);
             assertThat(stored).hasSizeLessThanOrEqualTo(accepted.size() + customers.givenUp());
             assertThat(stock.queryForList(all, Integer.class)).isEqualTo(atFirst);

@@ -1,9 +1,11 @@
 package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Modules;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.VersionConflict;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -11,6 +13,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /**
  * The URI of a store, together with the Coordkit module that supports the URI's scheme.
@@ -23,6 +27,27 @@ public record StoreUri<P>(P provider, String text) {
 
     /** The schemes after which no {@code //} follows. Any other name before a single colon is probably a host. */
     private static final Set<String> WITHOUT_SLASHES = Set.of("jdbc", "memory");
+
+    /** The end of a module's name, by a word in the schemes or client classes of its store. */
+    private static final Map<String, String> STORES = Map.of(
+            "jdbc",
+            "-sql",
+            "redis",
+            "-redis",
+            "redlock",
+            "-redlock",
+            "etcd",
+            "-etcd",
+            "zk",
+            "-zookeeper",
+            "curator",
+            "-zookeeper",
+            "memory",
+            "-memory",
+            "http",
+            "-http",
+            "grpc",
+            "-grpc");
 
     /**
      * Lets the right module use a client object of the application.
@@ -43,7 +68,12 @@ public record StoreUri<P>(P provider, String text) {
         throw ServiceFiles.notFound(
                 type,
                 "The " + what + " refers to a " + client.getClass().getName()
-                        + ", which no module on the class path can use. Add one of the modules " + modules);
+                        + ", which no module on the class path can use. Add one of the modules " + modules
+                        + fitting(
+                                client instanceof DataSource
+                                        ? "jdbc"
+                                        : client.getClass().getName(),
+                                modules));
     }
 
     /**
@@ -82,6 +112,17 @@ public record StoreUri<P>(P provider, String text) {
                         + Nearest.to(scheme, known)
                                 .map(name -> "; did you mean '" + name + "'? ")
                                 .orElse(". ")
-                        + served);
+                        + served + fitting(scheme, modules));
+    }
+
+    /** Returns a sentence with the coordinates of the module for a scheme or a class of client; empty if none fits. */
+    private static String fitting(String schemeOrClass, String modules) {
+        String wanted = schemeOrClass.toLowerCase(Locale.ROOT);
+        return STORES.entrySet().stream()
+                .filter(store -> wanted.contains(store.getKey()))
+                .flatMap(store -> Stream.of(modules.split("[, ]+")).filter(module -> module.endsWith(store.getValue())))
+                .findFirst()
+                .map(module -> ". Here you need " + Modules.coordinates(module))
+                .orElse("");
     }
 }

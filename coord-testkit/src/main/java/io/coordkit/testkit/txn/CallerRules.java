@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * Tests what a coordinator tells the caller of a transaction. Also tests transactions inside others, and work in the
  * caller's database that commits with the transaction. Part of {@link CoordinatorContract}.
  */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class CallerRules extends TryRules {
     @Test
     final void T51_anInterruptDuringTheTriesAborts() throws Exception {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 public abstract class CoordinatorContract extends RunOnceRules {
     @Test
     final void T57_aParticipantThatAsks_isToldTheDecisionAboutItsBranch() throws Exception {

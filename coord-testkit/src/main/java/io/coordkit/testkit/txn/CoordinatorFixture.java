@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
  * The methods that the test of a coordinator overrides, and the logs, coordinators and participants that all rules
  * share. Part of {@link CoordinatorContract}.
  */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class CoordinatorFixture {
     static final Duration SHORT = Duration.ofMillis(500);
     static final Duration SHORT_LEASE = Duration.ofSeconds(1);

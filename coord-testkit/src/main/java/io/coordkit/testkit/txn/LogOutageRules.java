@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a coordinator does while its log does not answer, and afterwards. Part of {@link CoordinatorContract}. */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class LogOutageRules extends TakeoverRules {
     private final AtomicInteger probes = new AtomicInteger();
 

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a coordinator confirms and cancels branches after the decision. Part of {@link CoordinatorContract}. */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class PhaseTwoRules extends CallerRules {
     @Test
     final void T45_aSilentBranch_delaysNeitherTheAnswerNorOtherBranches() throws Exception {

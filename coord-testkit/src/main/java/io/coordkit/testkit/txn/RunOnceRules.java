@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link TxnService#runOnce}. Part of {@link CoordinatorContract}. */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class RunOnceRules extends LogOutageRules {
     @Test
     final void T90_runOnce_runsNoGidThatIsRunningOrDecided_andWaitsForTheDecision() throws Exception {

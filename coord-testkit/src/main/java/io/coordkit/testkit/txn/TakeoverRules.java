@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * Tests how another coordinator takes over the transactions of a coordinator that dies, closes or only seems to be
  * dead. Part of {@link CoordinatorContract}.
  */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class TakeoverRules extends PhaseTwoRules {
     @Test
     final void T49_whereverACoordinatorDies_itsSuccessorCompletesEverything() throws Exception {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests how a coordinator tries the branches of a transaction and then decides. Part of {@link CoordinatorContract}.
  */
+@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class TryRules extends CoordinatorFixture {
     private static final byte[] OTHER_PAYLOAD = {4};
 

@@ -1,9 +1,13 @@
 package io.coordkit.spring;
 
+import io.coordkit.Coordkit;
+import io.coordkit.id.IdGenerator;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.Outbox;
+import io.coordkit.saga.Sagas;
 import io.coordkit.spring.internal.StoreHealth;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
@@ -105,5 +109,21 @@ public class CoordkitAutoConfiguration {
     @ConditionalOnProperty(name = "coordkit.enabled", havingValue = "false")
     LockClient coordkitSwitchedOffLocks() {
         return new SwitchedOffLocks();
+    }
+
+    /** All parts in one object, for {@link Coordkit#awaitIdle} in tests. It opens and closes nothing. */
+    @Bean
+    @Lazy
+    @ConditionalOnCoordkit
+    @ConditionalOnMissingBean
+    Coordkit coordkitAllParts(ConfigurableListableBeanFactory beans) {
+        Coordkit.Builder kit = Coordkit.builder();
+        beans.getBeanProvider(LockClient.class).ifUnique(kit::locks);
+        beans.getBeanProvider(IdGenerator.class).forEach(kit::ids);
+        beans.getBeanProvider(Tcc.class).ifUnique(kit::tcc);
+        beans.getBeanProvider(TwoPhase.class).ifUnique(kit::twoPhase);
+        beans.getBeanProvider(Sagas.class).ifUnique(kit::sagas);
+        beans.getBeanProvider(Outbox.class).ifUnique(kit::outbox);
+        return kit.build();
     }
 }

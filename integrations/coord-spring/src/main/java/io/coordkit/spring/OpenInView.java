@@ -57,6 +57,7 @@ enum OpenInView {
             return tx.gid();
         }
 
+        @SuppressWarnings("deprecation") // released
         @Override
         public String enlist(String participant, byte[] payload) {
             return tx.enlist(participant, payload);

@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
 import io.coordkit.internal.Threads;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.BranchAdmin;
@@ -9,7 +10,6 @@ import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.GuardedParticipantBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,11 +58,10 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
         }
         ParticipantSettings settings = ParticipantSettings.of(environment);
         Map<String, InquiryEndpoint> asked = logs.open(settings, environment);
+        Settings ofEach = settings.toSettings(environment.getProperty("coordkit.schema"));
         for (ServedParticipants.Declared each : served.all()) {
-            GuardedParticipantBuilder<?> builder = new ParticipantParts(beans, each).builder();
-            settings.applyTo(builder, environment.getProperty("coordkit.schema"));
-            asked.forEach(builder::asks);
-            GuardedParticipant participant = threads.call("coordkit-open", builder::open);
+            GuardedParticipant participant =
+                    threads.call("coordkit-open", new ParticipantParts(beans, each).opener(ofEach, asked));
             opened.add(participant);
             beans.getBean(ApplicationWork.class).include(participant.gate());
             each.opened().complete(participant);

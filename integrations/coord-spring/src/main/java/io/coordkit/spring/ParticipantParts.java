@@ -1,11 +1,15 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.GuardedParticipantBuilder;
+import io.coordkit.txn.tcc.SettingsTccProvider;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
@@ -19,7 +23,8 @@ import org.springframework.util.ClassUtils;
 record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipants.Declared declared) {
 
     /** @throws ConfigurationException if a bean is missing, or does not fit */
-    GuardedParticipantBuilder<?> builder() {
+    /** Finds the beans on this thread. The result opens the participant, on any thread. */
+    Supplier<GuardedParticipant> opener(Settings settings, Map<String, InquiryEndpoint> logs) {
         Participant annotation = declared.annotation();
         ManagedTransactions transactions = ManagedTransactions.checked(
                 name(),
@@ -29,7 +34,8 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
                         : bean("dataSource", annotation.dataSource(), DataSource.class),
                 beans);
         BeanSteps steps = new BeanSteps(beans.getBean(used(declared.bean())), transactions);
-        return GuardedParticipant.on(transactions.source(), type(steps), steps);
+        ParticipantType<Object, Object> type = type(steps);
+        return () -> new SettingsTccProvider().openParticipant(transactions.source(), type, steps, settings, logs);
     }
 
     private String name() {

@@ -1,10 +1,10 @@
 package io.coordkit.spring;
 
-import io.coordkit.ConfigurationException;
-import io.coordkit.txn.tcc.GuardedParticipantBuilder;
+import io.coordkit.config.Settings;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
@@ -28,23 +28,37 @@ record ParticipantSettings(
             @Nullable String secret,
             @Nullable String ca,
             @Nullable String certificate,
-            @Nullable String key) {}
+            @Nullable String key) {
+
+        Settings toSettings(String prefix) {
+            return settings(
+                    prefix, List.of("url", "secret", "ca", "certificate", "key"), url, secret, ca, certificate, key);
+        }
+    }
 
     static ParticipantSettings of(Environment environment) {
         return Binder.get(environment).bindOrCreate(PREFIX, ParticipantSettings.class);
     }
 
     /** @param commonSchema the schema for all parts of Coordkit, or null */
-    void applyTo(GuardedParticipantBuilder<?> builder, @Nullable String commonSchema) {
-        try {
-            Optional.ofNullable(threads).ifPresent(builder::threads);
-            Optional.ofNullable(reservationTtl).ifPresent(builder::reservationTtl);
-            Optional.ofNullable(retention).ifPresent(builder::retention);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(PREFIX + "." + e.getMessage(), e);
+    Settings toSettings(@Nullable String commonSchema) {
+        return settings(
+                PREFIX + ".",
+                List.of("threads", "reservation-ttl", "retention", "schema"),
+                threads,
+                reservationTtl,
+                retention,
+                schema == null ? commonSchema : schema);
+    }
+
+    private static Settings settings(String prefix, List<String> keys, @Nullable Object... values) {
+        Map<String, String> set = new HashMap<>();
+        for (int i = 0; i < values.length; i++) {
+            Object value = values[i];
+            if (value != null) {
+                set.put(keys.get(i), value.toString());
+            }
         }
-        Optional.ofNullable(schema == null ? commonSchema : schema)
-                .filter(name -> !name.isBlank())
-                .ifPresent(builder::schema);
+        return new Settings(prefix, set);
     }
 }

@@ -1,8 +1,11 @@
 package io.coordkit.samples.scenarios;
 
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.tcc.TccParticipant;
+import io.coordkit.txn.tcc.StepContext;
+import io.coordkit.txn.tcc.TccSteps;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -12,12 +15,17 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An amount in an embedded database of its own, such as the units of a product or the money of a customer. Transactions
  * by Try-Confirm-Cancel reserve a part of the amount first. Thread-safe.
  */
-final class Account implements TccParticipant<Long> {
+final class Account implements TccSteps<Long, Void> {
+    private static final Codec<Long> AMOUNT = Codec.of(Account::payload, Account::amount);
+    static final ParticipantType<Long, Void> STOCK = ParticipantType.of("stock", AMOUNT);
+    static final ParticipantType<Long, Void> MONEY = ParticipantType.of("money", AMOUNT);
+
     private static final String USE =
             "UPDATE account SET available = available - ?, used = used + ? WHERE available >= ?";
 
@@ -51,7 +59,7 @@ final class Account implements TccParticipant<Long> {
     }
 
     /** Writes an amount as the payload of a transaction. */
-    static byte[] payload(long amount) {
+    private static byte[] payload(long amount) {
         return Long.toString(amount).getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -61,22 +69,24 @@ final class Account implements TccParticipant<Long> {
     }
 
     @Override
-    public void onTry(Handle db, BranchCall call, Long amount) {
-        requireEnough(db.execute(
-                "UPDATE account SET available = available - ?, reserved = reserved + ? WHERE available >= ?",
-                amount,
-                amount,
-                amount));
+    public @Nullable Void onTry(StepContext step, Long amount) {
+        requireEnough(step.handle()
+                .execute(
+                        "UPDATE account SET available = available - ?, reserved = reserved + ? WHERE available >= ?",
+                        amount,
+                        amount,
+                        amount));
+        return null;
     }
 
     @Override
-    public void onConfirm(Handle db, BranchCall call, Long amount) {
-        db.execute("UPDATE account SET reserved = reserved - ?, used = used + ?", amount, amount);
+    public void onConfirm(StepContext step, Long amount, @Nullable Void none) {
+        step.handle().execute("UPDATE account SET reserved = reserved - ?, used = used + ?", amount, amount);
     }
 
     @Override
-    public void onCancel(Handle db, BranchCall call, Long amount) {
-        db.execute("UPDATE account SET reserved = reserved - ?, available = available + ?", amount, amount);
+    public void onCancel(StepContext step, Long amount, @Nullable Void none) {
+        step.handle().execute("UPDATE account SET reserved = reserved - ?, available = available + ?", amount, amount);
     }
 
     /** Uses an amount without a reservation. This is for two-phase commit, where the database can roll it back. */

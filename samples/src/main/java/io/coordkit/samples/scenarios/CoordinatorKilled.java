@@ -11,6 +11,7 @@ import io.coordkit.samples.proto.PlaceOrderReply;
 import io.coordkit.samples.proto.PlaceOrderRequest;
 import io.coordkit.samples.proto.ReserveRequest;
 import io.coordkit.samples.service.Lifetime;
+import io.coordkit.samples.service.Participants;
 import io.coordkit.samples.service.Secret;
 import io.coordkit.samples.service.Target;
 import io.coordkit.txn.grpc.Access;
@@ -18,6 +19,7 @@ import io.coordkit.txn.grpc.GrpcInquiries;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.tcc.TccSteps;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -54,9 +56,11 @@ final class CoordinatorKilled implements Scenario {
         Account stock = new Account("stock", 5, "sold");
         BranchEndpoint participant = lifetime.owns(GuardedParticipant.on(
                         stock.database(),
-                        stock,
-                        bytes -> ReserveRequest.parseFrom(bytes).getLines(0).getQuantity())
-                .name("inventory")
+                        Participants.INVENTORY,
+                        TccSteps.of(
+                                (step, order) -> stock.onTry(step, units(order)),
+                                (step, order, none) -> stock.onConfirm(step, units(order), none),
+                                (step, order, none) -> stock.onCancel(step, units(order), none)))
                 .asks("orders", GrpcInquiries.endpoint(orders, access))
                 .open());
         CountDownLatch confirm = new CountDownLatch(1);
@@ -121,5 +125,9 @@ final class CoordinatorKilled implements Scenario {
                         .setCustomer("Ann")
                         .addLines(Line.newBuilder().setSku(StockServer.SKU).setQuantity(UNITS))
                         .build());
+    }
+
+    private static long units(ReserveRequest order) {
+        return order.getLines(0).getQuantity();
     }
 }

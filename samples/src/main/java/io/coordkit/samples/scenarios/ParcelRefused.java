@@ -8,7 +8,6 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.samples.service.Lifetime;
-import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
@@ -20,10 +19,6 @@ final class ParcelRefused implements Scenario {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final long UNITS_IN_A_PARCEL = 2;
 
-    private static final Codec<Long> AMOUNT = Codec.of(Account::payload, Account::amount);
-    private static final ParticipantType<Long, Void> STOCK = ParticipantType.of("stock", AMOUNT);
-    private static final ParticipantType<Long, Void> MONEY = ParticipantType.of("money", AMOUNT);
-
     private static final SagaStep<Long, Void> SHIP =
             SagaStep.outside("ship", KeyGuarantee.repeatsAnswers(Duration.ofDays(1)), (step, units) -> {
                 if (units > UNITS_IN_A_PARCEL) {
@@ -31,9 +26,9 @@ final class ParcelRefused implements Scenario {
                 }
             });
 
-    private static final Saga<Long> ORDER = Saga.named("order", 1, AMOUNT)
-            .step(SagaStep.remote("take", STOCK, (step, units) -> units))
-            .step(SagaStep.remote("pay", MONEY, (step, units) -> units * Goods.PRICE))
+    private static final Saga<Long> ORDER = Saga.named("order", 1, Account.STOCK.request())
+            .step(SagaStep.remote("take", Account.STOCK, (step, units) -> units))
+            .step(SagaStep.remote("pay", Account.MONEY, (step, units) -> units * Goods.PRICE))
             .pivot(SHIP);
 
     @Override
@@ -49,11 +44,11 @@ final class ParcelRefused implements Scenario {
     @Override
     public void run(Story story, Lifetime lifetime) throws InterruptedException {
         Goods goods = Goods.create();
-        SagaEndpoint stock = lifetime.owns(participant(STOCK, goods.stock(), story));
-        SagaEndpoint money = lifetime.owns(participant(MONEY, goods.money(), story));
+        SagaEndpoint stock = lifetime.owns(participant(Account.STOCK, goods.stock(), story));
+        SagaEndpoint money = lifetime.owns(participant(Account.MONEY, goods.money(), story));
         Sagas sagas = lifetime.owns(SqlSagas.builder(Account.newDatabase())
-                .participant(STOCK.name(), stock)
-                .participant(MONEY.name(), money)
+                .participant(Account.STOCK.name(), stock)
+                .participant(Account.MONEY.name(), money)
                 .open()
                 .register(ORDER));
 

@@ -2,6 +2,7 @@ package io.coordkit.samples.scenarios;
 
 import io.coordkit.samples.service.Lifetime;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -31,8 +32,8 @@ record Shop(Goods goods, BranchEndpoint stock, Tcc transactions) {
         Goods goods = Goods.create();
         TxnLog log = lifetime.owns(SqlTxnLog.using(Account.newDatabase()));
         InquiryEndpoint outcomes = lifetime.owns(LogInquiries.on(log));
-        BranchEndpoint stock = lifetime.owns(participant("stock", goods.stock(), outcomes));
-        BranchEndpoint money = lifetime.owns(participant("money", goods.money(), outcomes));
+        BranchEndpoint stock = lifetime.owns(participant(Account.STOCK, goods.stock(), outcomes));
+        BranchEndpoint money = lifetime.owns(participant(Account.MONEY, goods.money(), outcomes));
         Tcc transactions = lifetime.owns(TccCoordinator.builder()
                 .log(log)
                 .home(LOG_NAME)
@@ -42,9 +43,9 @@ record Shop(Goods goods, BranchEndpoint stock, Tcc transactions) {
         return new Shop(goods, stock, transactions);
     }
 
-    private static BranchEndpoint participant(String name, Account account, InquiryEndpoint outcomes) {
-        return GuardedParticipant.on(account.database(), account, Account::amount)
-                .name(name)
+    private static BranchEndpoint participant(
+            ParticipantType<Long, Void> type, Account account, InquiryEndpoint outcomes) {
+        return GuardedParticipant.on(account.database(), type, account)
                 .asks(LOG_NAME, outcomes)
                 .open();
     }
@@ -60,8 +61,8 @@ record Shop(Goods goods, BranchEndpoint stock, Tcc transactions) {
                 .timeout(timeout)
                 .awaitPhase2(PHASE_TWO_WAIT)
                 .run(tx -> {
-                    tx.enlist("money", Account.payload(units * Goods.PRICE));
-                    tx.enlist("stock", Account.payload(units));
+                    tx.enlist(Account.MONEY, units * Goods.PRICE);
+                    tx.enlist(Account.STOCK, units);
                     return order;
                 });
     }

@@ -62,8 +62,8 @@ record SplitShop(Goods goods, Link network, XaParticipant<Long> stock, TwoPhase 
 
     private Outcome<String> run(String order, UnaryOperator<TwoPhaseCall> options) throws InterruptedException {
         return options.apply(transactions.begin(order)).run(tx -> {
-            tx.enlist("money", Account.payload(Goods.PRICE));
-            tx.enlist("stock", Account.payload(1));
+            tx.enlist(Account.MONEY, Goods.PRICE);
+            tx.enlist(Account.STOCK, 1L);
             return order;
         });
     }

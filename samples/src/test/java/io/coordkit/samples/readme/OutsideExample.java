@@ -1,11 +1,10 @@
 package io.coordkit.samples.readme;
 
+import io.coordkit.Coordkit;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,13 +54,13 @@ final class OutsideExample {
     }
     // steps ends
 
-    GuardedParticipant open(DataSource dataSource, ParticipantType<Charge, String> type, InquiryEndpoint inquiries) {
+    Coordkit open(DataSource dataSource, ParticipantType<Charge, String> type) {
         // participant begins
-        OutsideGuarantee guarantee = OutsideGuarantee.repeatsAnswers(Duration.ofHours(23));
-        GuardedParticipant payments = GuardedParticipant.outside(dataSource, type, new Payments(), guarantee)
-                .asks("orders", inquiries)
+        KeyGuarantee guarantee = KeyGuarantee.repeatsAnswers(Duration.ofHours(23));
+        Coordkit kit = Coordkit.on(dataSource)
+                .participant(type, new Payments().withGuarantee(guarantee))
                 .open();
         // participant ends
-        return payments;
+        return kit;
     }
 }

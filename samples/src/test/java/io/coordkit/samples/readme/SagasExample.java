@@ -1,5 +1,7 @@
 package io.coordkit.samples.readme;
 
+import io.coordkit.Coordkit;
+import io.coordkit.ServiceAccess;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaRun;
@@ -7,10 +9,8 @@ import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStatus;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
-import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.saga.SqlSagas;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -59,11 +59,13 @@ abstract class SagasExample {
             .deadline(Duration.ofDays(3));
     // define ends
 
-    void start(DataSource dataSource, SagaEndpoint payments, Order order) throws InterruptedException {
+    void start(DataSource dataSource, ServiceAccess access, Order order) throws InterruptedException {
         // start begins
-        Sagas sagas =
-                SqlSagas.builder(dataSource).participant("payments", payments).open();
-        sagas.register(checkout); // in every process, when it starts
+        Coordkit kit = Coordkit.on(dataSource)
+                .saga(checkout)
+                .participant(PAYMENTS, "http://payments:8081", access)
+                .open();
+        Sagas sagas = kit.sagas();
 
         SagaRun run = sagas.start(checkout, "order-17", order);
         SagaStatus status = run.await(Duration.ofSeconds(30)); // the saga continues if this wait ends first

@@ -38,7 +38,7 @@ class SettingsPageTest {
     private enum Area {
         LOCKS("lock-|coord-memory", "locks"),
         IDS("id-", "ids"),
-        TRANSACTIONS("txn-", "tcc|two-phase|sagas|outbox");
+        TRANSACTIONS("txn-", "tcc|two-phase|sagas|outbox|participants");
 
         private final Pattern modules;
         private final Pattern keys;

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.ctl.settings.Durations;
+import io.coordkit.config.internal.Durations;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;

@@ -71,6 +71,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
         return branches.gid();
     }
 
+    @SuppressWarnings("deprecation") // released
     @Override
     public String enlist(String participant, byte[] payload) {
         if (databases.containsKey(participant)) {

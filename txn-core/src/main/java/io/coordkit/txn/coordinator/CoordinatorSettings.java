@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.Modules;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.Stores;
 import io.coordkit.jdbc.internal.Login;
@@ -15,6 +16,7 @@ import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.internal.BranchAdmins;
+import io.coordkit.txn.internal.RemoteServices;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
@@ -78,7 +80,11 @@ public final class CoordinatorSettings {
         Settings participants = settings.below("participants");
         Settings endpoints = settings.below("endpoints");
         for (String name : participants.names()) {
-            BranchEndpoint endpoint = endpoint(name, participants.requireText(name), endpoints, builder.callTimeout());
+            BranchEndpoint endpoint = endpoint(
+                    name,
+                    participants.requireText(name),
+                    RemoteServices.endpoint(name, endpoints),
+                    builder.callTimeout());
             opened.push(endpoint::close);
             builder.participant(name, endpoint);
         }
@@ -140,7 +146,8 @@ public final class CoordinatorSettings {
                 .orElseThrow(() -> ServiceFiles.notFound(
                         BranchEndpointProvider.class,
                         "No module on the class path reaches participant '" + name + "' by the scheme '"
-                                + uri.getScheme() + "'; for grpc add txn-grpc, for http add txn-http"))
+                                + uri.getScheme() + "'; for grpc " + Modules.add("txn-grpc") + ", for http "
+                                + Modules.add("txn-http")))
                 .open(uri, settings, callTimeout);
     }
 
@@ -159,6 +166,11 @@ public final class CoordinatorSettings {
         @Override
         public CompletionStage<TryReply> tryForResult(BranchCall call) {
             return endpoint.tryForResult(call);
+        }
+
+        @Override
+        public boolean mayBlock() {
+            return endpoint.mayBlock();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.ServiceAccess;
 import io.coordkit.internal.SharedSecrets;
 
 /**
@@ -16,12 +17,13 @@ import io.coordkit.internal.SharedSecrets;
  * <p>To change a secret, first let the servers accept the new one too ({@link #orSecret}). Then give the new secret to
  * the clients. Then remove the old one from the servers. Immutable.
  */
-public final class Access {
+public final class Access extends ServiceAccess {
     private static final Access OPEN = new Access(SharedSecrets.NONE);
 
     private final SharedSecrets secrets;
 
     private Access(SharedSecrets secrets) {
+        super(secrets);
         this.secrets = secrets;
     }
 

@@ -7,8 +7,12 @@ import io.coordkit.config.Settings;
 import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.internal.tls.TlsFiles;
+import io.coordkit.txn.internal.Transport;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
+import io.coordkit.txn.spi.Inquiry;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.InquiryReply;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -24,6 +28,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /**
@@ -46,7 +51,7 @@ import java.util.regex.Pattern;
  *   <li>{@code certificate} and {@code key}: for TLS, PEM files with the client's certificate and its key
  * </ul>
  */
-public final class GrpcEndpointProvider implements BranchEndpointProvider {
+public final class GrpcEndpointProvider implements BranchEndpointProvider, Transport {
     private static final String ENCRYPTED = "grpcs";
     private static final Pattern OLDER_KEY = Pattern.compile("BEGIN [A-Z]+ PRIVATE KEY");
     private static final String FORMS = "grpc://host:port, grpcs://host:port for TLS, or either scheme with a target of"
@@ -146,6 +151,34 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider {
     public Optional<BranchEndpoint> using(Object client, Settings settings, Duration callTimeout) {
         return client instanceof Channel channel
                 ? Optional.of(GrpcParticipants.endpoint(channel, access(settings), callTimeout))
+                : Optional.empty();
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public InquiryEndpoint inquiries(URI uri, Settings settings) {
+        Access access = access(settings);
+        GeneratedCode.load();
+        ManagedChannel channel = VersionConflict.explaining(() -> channel(uri, settings));
+        InquiryEndpoint log = GrpcInquiries.endpoint(channel, access);
+        return new InquiryEndpoint() {
+            @Override
+            public CompletionStage<InquiryReply> ask(Inquiry inquiry) {
+                return log.ask(inquiry);
+            }
+
+            @Override
+            public void close() {
+                channel.shutdownNow();
+            }
+        };
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public Optional<Server> listen(Listening listening, Served served) throws IOException {
+        return listening.access() instanceof Access access
+                ? Optional.of(OwnServer.start(listening, access, served))
                 : Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import io.coordkit.ServiceAccess;
 import io.coordkit.internal.SharedSecrets;
 
 /**
@@ -12,10 +13,11 @@ import io.coordkit.internal.SharedSecrets;
  * <p>To change a secret, first let the servers accept the new one too ({@link #orSecret}). Then give the new secret to
  * the clients. Then remove the old one from the servers. Immutable.
  */
-public final class HttpAccess {
+public final class HttpAccess extends ServiceAccess {
     private final SharedSecrets secrets;
 
     private HttpAccess(SharedSecrets secrets) {
+        super(secrets);
         this.secrets = secrets;
     }
 

@@ -2,8 +2,11 @@ package io.coordkit.txn.http;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.txn.internal.Transport;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -14,7 +17,7 @@ import java.util.Set;
  * Connects coordinators to participants whose URI begins with {@code http://} or {@code https://}. See
  * {@link HttpEndpoints} for the settings and the promises.
  */
-public final class HttpEndpointProvider implements BranchEndpointProvider {
+public final class HttpEndpointProvider implements BranchEndpointProvider, Transport {
 
     /** Called by {@link java.util.ServiceLoader}. */
     public HttpEndpointProvider() {}
@@ -33,6 +36,28 @@ public final class HttpEndpointProvider implements BranchEndpointProvider {
     @Override
     public Optional<BranchEndpoint> using(Object client, Settings settings, Duration callTimeout) {
         return noAddress("participant", client, settings);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public InquiryEndpoint inquiries(URI uri, Settings settings) {
+        return HttpEndpoints.inquiries(uri, settings);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public Optional<Server> listen(Listening listening, Served served) throws IOException {
+        if (!(listening.access() instanceof HttpAccess access)) {
+            return Optional.empty();
+        }
+        TxnHandler handler = TxnHandler.of(served.participants(), served.logs(), access)
+                .withSagaParticipants(served.sagaParticipants())
+                .withDestinations(served.destinations());
+        Tls tls = listening.tls();
+        TxnServer server = tls == null
+                ? TxnServer.start(listening.address(), handler)
+                : TxnServer.startTls(listening.address(), handler, tls.certificate(), tls.key(), tls.clientCa());
+        return Optional.of(new Server(server.port(), server::close));
     }
 
     static <T> Optional<T> noAddress(String what, Object client, Settings settings) {

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.Modules;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
@@ -15,6 +16,7 @@ import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.outbox.spi.OutboxProvider;
 import io.coordkit.sql.JdbcUrl;
+import io.coordkit.txn.internal.RemoteServices;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -114,7 +116,7 @@ public final class SettingsOutboxProvider implements OutboxProvider {
                             DestinationProvider.class,
                             provider -> provider.using(client.get(), endpoints, callTimeout),
                             "txn-grpc")
-                    : remote(what, address, endpoints, callTimeout);
+                    : remote(what, address, RemoteServices.endpoint(name, endpoints), callTimeout);
             opened.push(remote::close);
             destinations.put(name, remote);
         }
@@ -138,8 +140,8 @@ public final class SettingsOutboxProvider implements OutboxProvider {
                 .findFirst()
                 .orElseThrow(() -> ServiceFiles.notFound(
                         DestinationProvider.class,
-                        "No module on the class path reaches " + what + " by the scheme '" + scheme
-                                + "'; for grpc add txn-grpc, for http add txn-http"))
+                        "No module on the class path reaches " + what + " by the scheme '" + scheme + "'; for grpc "
+                                + Modules.add("txn-grpc") + ", for http " + Modules.add("txn-http")))
                 .open(uri, endpoints, limit);
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.Coordkit;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
@@ -39,25 +40,27 @@ class MessagesPageTest {
         DataSource dataSource = Database.H2.shared();
         String customer = "ann";
 
-        Outbox outbox = SqlOutbox.builder(dataSource).open(); // or kit.outbox()
-        outbox.deliverTo("mail", message -> sendMail(message.read(Codec.text())));
+        Coordkit kit = Coordkit.on(dataSource)
+                .destination("mail", message -> sendMail(message.read(Codec.text())))
+                .open();
 
+        Outbox outbox = kit.outbox();
         outbox.inTransaction(connection -> {
             insertOrder(connection, customer);
             return outbox.send(connection, "mail", customer, Codec.text(), "Thank you");
         });
 
-        try (outbox) {
+        try (kit) {
             Patiently.await("the mail", Duration.ofMinutes(1), () -> effects.size() == 2);
             Message message = Message.of("m1", "billing", null, new byte[0]);
-            assertThat(receive(outbox, message, customer, "r1")).isEqualTo("receipt");
-            assertThat(receive(outbox, message, customer, "r1")).isEqualTo("receipt");
+            assertThat(receive(kit, message, customer, "r1")).isEqualTo("receipt");
+            assertThat(receive(kit, message, customer, "r1")).isEqualTo("receipt");
         }
         assertThat(effects).containsExactly("order of ann", "Thank you", "invoice m1", "payment");
     }
 
-    private String receive(Outbox outbox, Message message, String userId, String idempotencyKey) throws SQLException {
-        Inbox inbox = outbox.inbox("billing"); // in the receiver's own database
+    private String receive(Coordkit kit, Message message, String userId, String idempotencyKey) throws SQLException {
+        Inbox inbox = kit.inbox("billing"); // in the receiver's own database
         inbox.once(message.id(), connection -> addInvoice(connection, message));
 
         String receipt = inbox.once(userId + " " + idempotencyKey, Codec.text(), connection -> pay(connection));

@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
@@ -93,6 +94,17 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
          * @param result what the action returned; null if the participant's type had no result
          */
         void run(ParticipantContext step, Q request, @Nullable R result) throws SQLException;
+    }
+
+    /** Returns an action and its compensation as the steps of a participant, for {@link io.coordkit.CoordkitSetup}. */
+    public static <Q, R> ParticipantSteps<Q, R> steps(Action<Q, R> action, Compensation<Q, R> compensation) {
+        return new ActionSteps<>(
+                Objects.requireNonNull(action, "action"), Objects.requireNonNull(compensation, "compensation"));
+    }
+
+    /** As {@link #steps}, for an action that cannot be undone. Use it only for the pivot of a saga, and for later steps. */
+    public static <Q, R> ParticipantSteps<Q, R> irreversibleSteps(Action<Q, R> action) {
+        return new ActionSteps<>(Objects.requireNonNull(action, "action"), null);
     }
 
     /**

@@ -14,11 +14,17 @@ import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.saga.spi.SagaEndpointProvider;
 import io.coordkit.saga.spi.SagaProvider;
 import io.coordkit.sql.JdbcUrl;
+import io.coordkit.txn.ParticipantSteps;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.core.RetrySchedule;
+import io.coordkit.txn.internal.ParticipantProvider;
+import io.coordkit.txn.internal.RemoteServices;
+import io.coordkit.txn.spi.InquiryEndpoint;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -26,7 +32,7 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /** Opens sagas from settings. {@link SqlSagas} lists the settings. */
-public final class SettingsSagaProvider implements SagaProvider {
+public final class SettingsSagaProvider implements SagaProvider, ParticipantProvider {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
@@ -60,7 +66,13 @@ public final class SettingsSagaProvider implements SagaProvider {
                 Settings endpoints = settings.below("endpoints");
                 for (String name : participants.names()) {
                     builder.participant(
-                            name, endpoint(name, participants.requireText(name), endpoints, callTimeout, opened));
+                            name,
+                            endpoint(
+                                    name,
+                                    participants.requireText(name),
+                                    RemoteServices.endpoint(name, endpoints),
+                                    callTimeout,
+                                    opened));
                 }
                 participants.refuseUnread();
                 endpoints.refuseUnread();
@@ -74,6 +86,33 @@ public final class SettingsSagaProvider implements SagaProvider {
     @Override
     public SagaAdmin openAdmin(Settings settings) {
         return opening(opened -> database(settings, 2, opened).openAdmin(() -> closeAll(opened)));
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public boolean takes(ParticipantSteps<?, ?> steps) {
+        return steps instanceof ActionSteps;
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public <Q, R> GuardedSagaParticipant openParticipant(
+            DataSource database,
+            ParticipantType<Q, R> type,
+            ParticipantSteps<Q, R> steps,
+            Settings settings,
+            Map<String, InquiryEndpoint> logs) {
+        ActionSteps<Q, R> code = (ActionSteps<Q, R>) steps;
+        GuardedSagaParticipantBuilder builder = new GuardedSagaParticipantBuilder(
+                database, new ParticipantLogic<>(type, code.action(), code.compensation()));
+        settings.number("threads", 1, Integer.MAX_VALUE).map(Long::intValue).ifPresent(builder::threads);
+        settings.text("schema").ifPresent(builder::schema);
+        try {
+            settings.duration("retention").ifPresent(builder::retention);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(settings.fullKey(String.valueOf(e.getMessage())), e);
+        }
+        return builder.open();
     }
 
     private static <T> T opening(Function<Deque<Runnable>, T> open) {

@@ -2,17 +2,17 @@ package io.coordkit.txn.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.outbox.Inbox;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
 import io.coordkit.outbox.Message;
 import io.coordkit.saga.SagaStep;
-import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.HttpEndpoints;
 import io.coordkit.txn.http.TxnHandler;
-import io.coordkit.txn.http.TxnServer;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccSteps;
 import java.io.IOException;
@@ -68,35 +68,42 @@ class RemotePagesTest {
 
         abstract void bill(Connection connection, Message message);
 
-        void participantOfSagas(DataSource paymentsDb) {
-            GuardedSagaParticipant payments = GuardedSagaParticipant.on(
-                            paymentsDb,
-                            PAYMENTS,
-                            (step, charge) -> book(step.connection(), charge),
-                            (step, charge, receipt) -> refund(step.connection(), receipt))
+        void participantOfSagas(DataSource paymentsDb, HttpAccess access) {
+            ParticipantSteps<Charge, String> steps = GuardedSagaParticipant.steps(
+                    (step, charge) -> book(step.connection(), charge),
+                    (step, charge, receipt) -> refund(step.connection(), receipt));
+            Coordkit payments = Coordkit.on(paymentsDb)
+                    .serve(PAYMENTS, steps)
+                    .listen(new InetSocketAddress(8081), access)
                     .open();
         }
 
-        void participantOfTransactions(String secret, DataSource stockDb, TccSteps<String, String> steps)
-                throws IOException {
+        void participantOfTransactions(String secret, DataSource stockDb, TccSteps<String, String> steps) {
             HttpAccess access = HttpAccess.secret(secret);
+            CoordkitSetup setup = Coordkit.on(stockDb);
+            Coordkit stock = setup.serve(STOCK, steps)
+                    .serve(
+                            "billing",
+                            message -> setup.kit().inbox("billing").once(message.id(), db -> bill(db, message)))
+                    .asks("orders", "http://orders:8080", access)
+                    .listen(new InetSocketAddress(8081), access)
+                    .open();
+        }
+
+        void coordinator(DataSource ordersDb, HttpAccess access) {
+            Coordkit orders = Coordkit.on(ordersDb)
+                    .name("orders")
+                    .participant(STOCK, "http://stock:8081", access)
+                    .destination("billing", "http://stock:8081", access)
+                    .listen(new InetSocketAddress(8080), access)
+                    .open();
+        }
+
+        void ownServer(DataSource stockDb, TccSteps<String, String> steps, TxnService tcc, HttpAccess access) {
             GuardedParticipant stock = GuardedParticipant.on(stockDb, STOCK, steps)
                     .asks("orders", HttpEndpoints.inquiries(URI.create("http://orders:8080/coordkit"), access))
                     .open();
-            TxnServer server = TxnServer.start(
-                    new InetSocketAddress(8081), TxnHandler.participants(Map.of("stock", stock), access));
-        }
-
-        void coordinator(TxnService tcc, HttpAccess access) throws IOException {
-            TxnServer server = TxnServer.start(
-                    new InetSocketAddress(8080), TxnHandler.inquiries(Map.of("orders", tcc.inquiries()), access));
-        }
-
-        void sagasAndMessages(HttpAccess access, SagaEndpoint shipping, Inbox inbox) {
-            TxnHandler handler = TxnHandler.of(access)
-                    .withSagaParticipants(Map.of("shipping", shipping))
-                    .withDestinations(Map.of(
-                            "billing", message -> inbox.once(message.id(), connection -> bill(connection, message))));
+            TxnHandler handler = TxnHandler.of(Map.of("stock", stock), Map.of("warehouse", tcc.inquiries()), access);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.coordkit.internal.LogContext;
 import io.coordkit.internal.Stages;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.MultiHold;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.ParticipantType;
@@ -71,8 +72,9 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     /**
      * Returns a builder for a participant with a typed request and result. The participant has the name of its type.
      *
-     * @param dataSource a pool with as many connections as the participant has threads; see
-     *     {@link #on(DataSource, TccParticipant, PayloadReader)}
+     * @param dataSource a pool with as many connections as the participant has threads. Callers that hold a connection
+     *     while they wait for a transaction could use up the pool. So the participant keeps a spare connection of a
+     *     large pool; see {@code docs/production.md}. Do not share other pools with such callers
      */
     public static <Q, R> GuardedParticipantBuilder<Q> on(
             DataSource dataSource, ParticipantType<Q, R> type, TccSteps<Q, R> steps) {
@@ -80,12 +82,12 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     }
 
     /**
-     * Returns a builder for a participant.
+     * Returns a builder for a participant without a type.
      *
-     * @param dataSource a pool with as many connections as the participant has threads. Callers that hold a connection
-     *     while they wait for a transaction could use up the pool. So the participant keeps a spare connection of a
-     *     large pool; see {@code docs/production.md}. Do not share other pools with such callers
+     * @deprecated Use {@link #on(DataSource, ParticipantType, TccSteps)}. With the same name, it continues the open
+     *     reservations.
      */
+    @Deprecated(since = "0.1.0")
     public static <P> GuardedParticipantBuilder<P> on(
             DataSource dataSource, TccParticipant<P> business, PayloadReader<P> reader) {
         Framework.onClassPath().requireSynchronous("The participant", business, TccParticipant.class);
@@ -112,10 +114,21 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      * @param guarantee what the service guarantees. Use the same kind in all processes of the participant
      */
     public static <Q, R> GuardedParticipantBuilder<Q> outside(
-            DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, OutsideGuarantee guarantee) {
+            DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, KeyGuarantee guarantee) {
         StepCodecs<Q, R> codecs = StepCodecs.of(type);
         return new GuardedParticipantBuilder<>(dataSource, codecs, OutsideBranches.opener(steps, codecs, guarantee))
                 .name(type.name());
+    }
+
+    /**
+     * Returns a builder for a participant that calls an outside service.
+     *
+     * @deprecated Pass a {@link KeyGuarantee}.
+     */
+    @Deprecated(since = "0.1.0")
+    public static <Q, R> GuardedParticipantBuilder<Q> outside(
+            DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, OutsideGuarantee guarantee) {
+        return outside(dataSource, type, steps, guarantee.keys);
     }
 
     private static <Q, R> GuardedParticipantBuilder<Q> builder(

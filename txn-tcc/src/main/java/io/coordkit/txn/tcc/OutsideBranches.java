@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.lock.MultiHold;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
@@ -43,7 +44,7 @@ final class OutsideBranches implements Branches {
             GuardLayout layout,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
-            OutsideGuarantee guarantee) {
+            KeyGuarantee guarantee) {
         database = runtime.client().lane(Lane.Use.STATEMENTS, Limits.MINUTE);
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
@@ -62,7 +63,7 @@ final class OutsideBranches implements Branches {
         sweeper = ReservationSweeper.of(runtime, database, reservations, pace, this);
     }
 
-    static <Q, R> Opener opener(OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs, OutsideGuarantee guarantee) {
+    static <Q, R> Opener opener(OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs, KeyGuarantee guarantee) {
         return new Opener() {
             @Override
             public Branches open(ParticipantRuntime runtime) {

@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
@@ -48,15 +49,11 @@ final class OutsideGuard {
     private final OutsideTable table;
     private final NotesTable notes;
     private final StepCodecs<?, ?> codecs;
-    private final OutsideGuarantee guarantee;
+    private final KeyGuarantee guarantee;
 
     /** @param rows works on the same table */
     OutsideGuard(
-            GuardTable rows,
-            OutsideTable table,
-            NotesTable notes,
-            StepCodecs<?, ?> codecs,
-            OutsideGuarantee guarantee) {
+            GuardTable rows, OutsideTable table, NotesTable notes, StepCodecs<?, ?> codecs, KeyGuarantee guarantee) {
         this.rows = rows;
         this.table = table;
         this.notes = notes;
@@ -98,7 +95,7 @@ final class OutsideGuard {
             return Optional.empty();
         }
         // If a cancel has begun without the result, its repeats must send the same data.
-        boolean isWanted = guarantee.cancelNeedsAnswer() || row.decision() == State.TRIED;
+        boolean isWanted = guarantee.isAnswerRepeated() || row.decision() == State.TRIED;
         if (row.answer().isEmpty() && answer.isPresent() && isWanted) {
             table.storeAnswer(sql, call, answer.get());
             row = table.existing(sql, call);
@@ -223,12 +220,12 @@ final class OutsideGuard {
 
     /** Whether a cancel must repeat the try first. */
     boolean mustRepeatTry(OutsideRow row) {
-        return guarantee.cancelNeedsAnswer() && row.lacksAnswer();
+        return guarantee.isAnswerRepeated() && row.lacksAnswer();
     }
 
     /** A service that only remembers cancels may still accept a late try after it has refused another one. */
     private boolean needsNoCancel(OutsideRow row) {
-        return guarantee.cancelNeedsAnswer() && row.isRefused();
+        return guarantee.isAnswerRepeated() && row.isRefused();
     }
 
     private OutsideRow requireRemembered(Statements sql, BranchCall call, OutsideRow row, Instant since)

@@ -1,11 +1,14 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.saga.KeyGuarantee;
+import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.RefusedException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The three calls to an outside service, such as authorise, capture and void of a payment. See
- * {@link GuardedParticipant#outside} and {@code docs/outside-calls.md}.
+ * {@link #withGuarantee} and {@code docs/outside-calls.md}.
  *
  * <p>Each method runs outside any database transaction. It may run several times for one branch, also at the same time
  * and in several processes. So send {@link OutsideCall#key} as the idempotency key, and send the same data each time.
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public interface OutsideSteps<Q, R> {
 
     /**
-     * Makes the service reserve something. With {@link OutsideGuarantee#repeatsAnswers}, this method also runs before a
+     * Makes the service reserve something. With {@link KeyGuarantee#repeatsAnswers}, this method also runs before a
      * cancel, if no earlier call has got an answer.
      *
      * @return the result, at most 1 MiB when written; null only if the participant's type has no result
@@ -36,12 +39,21 @@ public interface OutsideSteps<Q, R> {
     void onConfirm(OutsideCall call, Q request, @Nullable R result) throws Exception;
 
     /**
-     * Makes the service give the reservation back. With {@link OutsideGuarantee#repeatsAnswers}, runs only after the try
-     * has succeeded. With {@link OutsideGuarantee#remembersCancels}, runs whenever the try may have begun, and must send
+     * Makes the service give the reservation back. With {@link KeyGuarantee#repeatsAnswers}, runs only after the try
+     * has succeeded. With {@link KeyGuarantee#remembersCancels}, runs whenever the try may have begun, and must send
      * {@link OutsideCall#tryKey}.
      *
      * @param result what the try returned; null if that is unknown, or if the try was refused
      * @throws Exception if the service has not cancelled. The call is then repeated, also after a refusal
      */
     void onCancel(OutsideCall call, Q request, @Nullable R result) throws Exception;
+
+    /**
+     * Returns these calls as the steps of a participant, for {@link io.coordkit.CoordkitSetup}.
+     *
+     * @param guarantee what the service guarantees. Use the same kind in all processes of the participant
+     */
+    default ParticipantSteps<Q, R> withGuarantee(KeyGuarantee guarantee) {
+        return new GuaranteedSteps<>(this, Objects.requireNonNull(guarantee, "guarantee"));
+    }
 }

@@ -1,17 +1,24 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.txn.ParticipantSteps;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.coordinator.CoordinatorSettings;
+import io.coordkit.txn.internal.ParticipantProvider;
+import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TccProvider;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.ServiceLoader;
+import javax.sql.DataSource;
 
 /** Creates a coordinator and its log from settings. {@link TccCoordinator} lists the settings. */
 @SuppressWarnings("deprecation")
-public final class SettingsTccProvider implements TccProvider {
+public final class SettingsTccProvider implements TccProvider, ParticipantProvider {
     /** Called by {@link ServiceLoader}. */
     public SettingsTccProvider() {}
 
@@ -26,5 +33,34 @@ public final class SettingsTccProvider implements TccProvider {
             CoordinatorSettings.closeAll(opened);
             throw e;
         }
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public boolean takes(ParticipantSteps<?, ?> steps) {
+        return steps instanceof TccSteps || steps instanceof GuaranteedSteps;
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public <Q, R> GuardedParticipant openParticipant(
+            DataSource database,
+            ParticipantType<Q, R> type,
+            ParticipantSteps<Q, R> steps,
+            Settings settings,
+            Map<String, InquiryEndpoint> logs) {
+        GuardedParticipantBuilder<Q> builder = steps instanceof GuaranteedSteps<Q, R> outside
+                ? GuardedParticipant.outside(database, type, outside.steps(), outside.guarantee())
+                : GuardedParticipant.on(database, type, (TccSteps<Q, R>) steps);
+        try {
+            settings.integer("threads").ifPresent(builder::threads);
+            settings.duration("reservation-ttl").ifPresent(builder::reservationTtl);
+            settings.duration("retention").ifPresent(builder::retention);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(settings.fullKey(String.valueOf(e.getMessage())), e);
+        }
+        settings.text("schema").ifPresent(builder::schema);
+        logs.forEach(builder::asks);
+        return (logs.isEmpty() ? builder.asksNobody() : builder).open();
     }
 }

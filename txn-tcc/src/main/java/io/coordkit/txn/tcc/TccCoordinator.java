@@ -31,8 +31,8 @@ import java.time.Duration;
  * independently for each branch. If the log does not answer, the outcome is {@link Outcome.Unknown}. The coordinator
  * then asks the log in the background until it knows the decision.
  *
- * <p><b>Settings</b> in {@link io.coordkit.CoordkitConfig} properties, below {@code coordkit.tcc}. Durations are in
- * ISO-8601 format. All settings are explained in docs/settings.md.
+ * <p><b>Settings</b> in {@link io.coordkit.CoordkitConfig} properties, below {@code coordkit.tcc}. All
+ * settings are explained in docs/settings.md.
  *
  * <ul>
  *   <li>{@code log} (required): a JDBC URL, with {@code user}, and {@code password} or {@code password-file}. For a

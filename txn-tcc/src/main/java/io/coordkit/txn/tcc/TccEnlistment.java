@@ -57,6 +57,7 @@ final class TccEnlistment implements TccTransaction {
         return branches.gid();
     }
 
+    @SuppressWarnings("deprecation") // released
     @Override
     public String enlist(String participant, byte[] payload) {
         return inTurn(() -> branches.enlist(participant, payload));

@@ -6,23 +6,12 @@ import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The business logic of one participant. Each method runs in a local transaction, which also writes the row of the
- * branch in the guard table. So the method takes effect once or not at all, however often the call is delivered. If the
- * method throws an exception, the local transaction is rolled back.
- *
- * <p>Write only through the handle, and not after the method has returned. The handle refuses to commit or roll back.
- * After a deadlock or a lock timeout, the whole method runs again in a new transaction, even if it has caught the
- * exception itself. So it must have no effects outside the database transaction. Implementations must be thread-safe.
- *
- * <p>With the starter for Spring Boot, writes through Spring join the transaction too; see
- * {@code docs/spring-participants.md}.
- *
- * <p>Actions of the handle's {@code afterCommit} and {@code afterRollback} run when the local transaction has ended,
- * before the reply. They run at most once: not if the process dies, or if the result of the commit is unknown. Their
- * exceptions are logged, and change no outcome.
+ * The business logic of a participant without a type. The rules of {@link TccSteps} apply.
  *
  * @param <P> the type of the payload
+ * @deprecated Use {@link TccSteps}, whose requests and results the compiler checks.
  */
+@Deprecated(since = "0.1.0")
 public interface TccParticipant<P> {
 
     /**

@@ -1,18 +1,30 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.RefusedException;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The business logic of a participant with a typed request and result. Each method runs in a local transaction, by the
- * rules of {@link TccParticipant}: it takes effect once or not at all, and must have no effects outside that
- * transaction. Implementations must be thread-safe.
+ * The business logic of a participant. Each method runs in a local transaction, which also writes the row of the branch in
+ * the guard table. So the method takes effect once or not at all, however often the call is delivered. If the method
+ * throws an exception, the local transaction is rolled back.
+ *
+ * <p>Write only through the step's handle or connection, and not after the method has returned. Both refuse to commit or
+ * roll back. After a deadlock or a lock timeout, the whole method runs again in a new transaction, even if it has caught
+ * the exception itself. So it must have no effects outside the database transaction. Implementations must be thread-safe.
+ *
+ * <p>With the starter for Spring Boot, writes through Spring join the transaction too; see
+ * {@code docs/spring-participants.md}.
+ *
+ * <p>Actions of the handle's {@code afterCommit} and {@code afterRollback} run when the local transaction has ended,
+ * before the reply. They run at most once: not if the process dies, or if the result of the commit is unknown. Their
+ * exceptions are logged, and change no outcome.
  *
  * @param <Q> the type of the request
  * @param <R> the type of the try's result; {@code Void} if there is none
  */
-public interface TccSteps<Q, R> {
+public interface TccSteps<Q, R> extends ParticipantSteps<Q, R> {
 
     /**
      * Checks the request, and reserves what it needs. The result is stored in the same local transaction.

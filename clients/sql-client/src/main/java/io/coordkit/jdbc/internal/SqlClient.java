@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.Modules;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.StartFailure;
@@ -41,6 +42,7 @@ public final class SqlClient {
      * @param database the beginning of messages, for example {@code The database of the transaction log}
      */
     public SqlClient(DataSource source, String database) {
+        Modules.requireOneVersion();
         this.connections = new Connections(source);
         this.database = database;
         this.part = Stores.opening(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));

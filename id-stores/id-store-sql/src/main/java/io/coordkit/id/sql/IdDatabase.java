@@ -29,6 +29,11 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
         return new IdDatabase(source, schema, Optional.empty(), false);
     }
 
+    /** Returns the application's database for settings, which may have the mark of {@link Inspection}. */
+    static IdDatabase of(DataSource source, Optional<String> schema, Settings settings) {
+        return new IdDatabase(source, schema, Optional.empty(), Inspection.isOn(settings));
+    }
+
     /** A database to which each call opens a new connection. */
     static IdDatabase at(String jdbcUrl, Login login, Optional<String> schema, Duration limit) {
         return new IdDatabase(

@@ -64,8 +64,8 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
     @Override
     public Optional<RangeAllocator> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(
-                        SqlRangeAllocator.open(IdDatabase.of(dataSource, settings.text("schema")), options(settings)))
+                ? Optional.of(SqlRangeAllocator.open(
+                        IdDatabase.of(dataSource, settings.text("schema"), settings), options(settings)))
                 : Optional.empty();
     }
 }

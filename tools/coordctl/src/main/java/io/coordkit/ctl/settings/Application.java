@@ -2,6 +2,7 @@ package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.Durations;
 import io.coordkit.internal.KeyPrefix;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.Durations;
 import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;

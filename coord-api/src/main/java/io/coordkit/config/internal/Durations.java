@@ -1,4 +1,4 @@
-package io.coordkit.ctl.settings;
+package io.coordkit.config.internal;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -40,7 +40,7 @@ public final class Durations {
     }
 
     /** As {@link #withUnit}, but a number without a unit means milliseconds, as in Spring. */
-    static Optional<Duration> ofSetting(String text) {
+    public static Optional<Duration> ofSetting(String text) {
         return withUnit(text).or(() -> withUnit(text + "ms"));
     }
 }

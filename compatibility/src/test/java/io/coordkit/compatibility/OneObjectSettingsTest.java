@@ -1,0 +1,195 @@
+package io.coordkit.compatibility;
+
+import static io.coordkit.compatibility.Bookshop.PATIENCE;
+import static io.coordkit.compatibility.Bookshop.STOCK;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.Locks;
+import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantSteps;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.http.HttpAccess;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import java.net.InetSocketAddress;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The settings of {@link Coordkit#on}, and the mistakes that it refuses. */
+class OneObjectSettingsTest {
+    private static final HttpAccess ACCESS = HttpAccess.secret("a-secret-that-no-message-shows");
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress("localhost", 0);
+    private static final String URL = "http://localhost:1";
+
+    private final Bookshop shop = new Bookshop(Database.H2);
+    private final String name = "n" + UUID.randomUUID().toString().replace("-", "");
+
+    @AfterEach
+    void closeDatabase() {
+        shop.close();
+    }
+
+    @Test
+    void oneLine_movesTheLocksToRedis() throws Exception {
+        String redis = Servers.shared().redis().uri();
+        try (Coordkit kit =
+                        Coordkit.on(shop.pool).set("coordkit.locks.uri", redis).open();
+                Hold hold = kit.locks().mutex(name).acquire(PATIENCE);
+                LockClient other = Locks.open(redis)) {
+            assertThat(other.mutex(hold.name()).tryAcquire()).isEmpty();
+            assertThat(shop.tablesOfCoordkit()).isEmpty();
+        }
+    }
+
+    private long nextId(String... store) {
+        CoordkitSetup setup = Coordkit.on(shop.pool);
+        Stream.of(store).forEach(uri -> setup.set("coordkit.ids." + name + ".store", uri));
+        try (Coordkit kit = setup.open()) {
+            return kit.ids(name).next();
+        }
+    }
+
+    @Test
+    void idsThatMoveToRedis_continueAboveThoseOfTheDatabase() {
+        long before = nextId();
+
+        assertThat(nextId(Servers.shared().redis().uri())).isGreaterThan(before);
+    }
+
+    @Test
+    void idsThatMoveToEtcd_areRefusedIfTheyWouldRepeat() {
+        String etcd = "etcd://" + Servers.shared().etcd().address();
+        try (Bookshop fresh = new Bookshop(Database.H2);
+                Coordkit kit = Coordkit.on(fresh.pool)
+                        .set("coordkit.ids." + name + "-new.store", etcd)
+                        .open()) {
+            assertThat(kit.ids(name + "-new").next()).isOne();
+            assertThat(fresh.tablesOfCoordkit()).isEmpty();
+        }
+        assertThat(nextId()).isOne();
+
+        assertThatThrownBy(() -> nextId(etcd))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("would repeat", "docs/ids.md");
+
+        try (Client client =
+                Client.builder().endpoints(etcd.replace("etcd:", "http:")).build()) {
+            String last = Jdbi.create(shop.pool)
+                    .withHandle(db -> db.select("SELECT max_id FROM id_generator")
+                            .mapTo(String.class)
+                            .one());
+            client.getKVClient()
+                    .put(ByteSequence.from("ck/ids/r/" + name, UTF_8), ByteSequence.from(last, UTF_8))
+                    .join();
+
+            assertThat(nextId(etcd)).isEqualTo(Long.parseLong(last) + 1);
+        }
+    }
+
+    @Test
+    void theSchemaOfAllParts_alsoHoldsForGuardsAndLaterParts() throws Exception {
+        Jdbi.create(shop.pool).useHandle(db -> db.execute("CREATE SCHEMA KIT"));
+        try (Coordkit kit = Coordkit.on(shop.pool)
+                .set("coordkit.schema", "KIT")
+                .participant(STOCK, Bookshop.stock())
+                .participant(Bookshop.PACKER, Bookshop.packer())
+                .open()) {
+            kit.tcc()
+                    .begin("order-" + kit.ids("order").next())
+                    .timeout(PATIENCE)
+                    .run(tx -> tx.call(STOCK, "atlas"))
+                    .orElseThrow();
+            kit.inbox("mail").once("1", connection -> Bookshop.note(connection, "mailed"));
+
+            assertThat(shop.tablesOfCoordkit()).isEmpty();
+        }
+    }
+
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                mistake(
+                        "asks(name, url, access)",
+                        setup -> setup.serve(STOCK, Bookshop.stock()).listen(ANY_PORT, ACCESS)),
+                mistake(
+                        "but not both",
+                        setup -> setup.serve(STOCK, Bookshop.stock())
+                                .asks("shop", URL, ACCESS)
+                                .asksNobody()
+                                .listen(ANY_PORT, ACCESS)),
+                mistake(
+                        "Call listen",
+                        setup -> setup.serve(STOCK, Bookshop.stock()).asksNobody()),
+                mistake(
+                        "nobody would call",
+                        setup -> setup.participant(STOCK, Bookshop.stock()).listen(ANY_PORT, ACCESS)),
+                mistake("serves no participant", setup -> setup.asks("shop", URL, ACCESS)),
+                mistake(
+                        "declared twice",
+                        setup -> setup.participant(STOCK, Bookshop.stock()).participant(STOCK, URL, ACCESS)),
+                mistake(
+                        "declared twice",
+                        setup -> setup.destination("mail", URL, ACCESS).destination("mail", message -> {})),
+                mistake(
+                        "different steps",
+                        setup -> setup.participant(STOCK, Bookshop.stock()).serve(STOCK, Bookshop.stock())),
+                mistake("has a dot", setup -> setup.participant(ParticipantType.of("a.b", Codec.text()), URL, ACCESS)),
+                mistake("unknown kind", setup -> setup.participant(STOCK, new ParticipantSteps<>() {})),
+                mistake("must begin with coordkit.", setup -> setup.set("locks.uri", "memory:x")),
+                mistake("did you mean coordkit.locks.uri?", setup -> setup.set("coordkit.lock.uri", "memory:x")),
+                mistake("did you mean coordkit.locks.ttl?", setup -> setup.set("coordkit.locks.tll", "5s")),
+                mistake(
+                        "did you mean coordkit.participants.threads?",
+                        setup -> setup.set("coordkit.participants.thread", "2")),
+                mistake("coordkit.locks.uri must be set", setup -> setup.set("coordkit.locks.uri", " ")),
+                mistake(
+                        "Both name the transaction log",
+                        setup -> setup.name("shop").set("coordkit.tcc.home", "other")),
+                mistake(
+                        "the code declares that too",
+                        setup -> setup.participant(STOCK, URL, ACCESS).set("coordkit.tcc.participants.stock", URL)),
+                mistake(
+                        "has an access of its own",
+                        setup -> setup.participant(STOCK, URL, ACCESS)
+                                .set("coordkit.tcc.endpoints.secret", "a-secret-that-no-message-shows")));
+    }
+
+    private static Arguments mistake(String remedy, UnaryOperator<CoordkitSetup> declare) {
+        return argumentSet(remedy, remedy, declare);
+    }
+
+    @ParameterizedTest
+    @MethodSource("mistakes")
+    void aMistake_isRefusedAtTheStart_withItsRemedy(String remedy, UnaryOperator<CoordkitSetup> declare) {
+        assertThatThrownBy(() -> declare.apply(Coordkit.on(shop.pool)).open().close())
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(remedy)
+                .hasMessageNotContaining("no-message-shows");
+    }
+
+    @Test
+    void aSetup_opensOneKit_andHasNoneBefore() {
+        CoordkitSetup setup = Coordkit.on(shop.pool);
+        assertThatThrownBy(setup::kit).hasMessageContaining("not open");
+        try (Coordkit kit = setup.open()) {
+            assertThat(setup.kit()).isSameAs(kit);
+            assertThatThrownBy(setup::open).hasMessageContaining("already");
+            assertThatThrownBy(() -> setup.name("late")).hasMessageContaining("already");
+        }
+    }
+}

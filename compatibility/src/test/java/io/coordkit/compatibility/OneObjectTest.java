@@ -1,0 +1,228 @@
+package io.coordkit.compatibility;
+
+import static io.coordkit.compatibility.Bookshop.PACKER;
+import static io.coordkit.compatibility.Bookshop.PATIENCE;
+import static io.coordkit.compatibility.Bookshop.STOCK;
+import static io.coordkit.compatibility.Bookshop.note;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.lock.Hold;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TxnException;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A service in one process, opened by {@link Coordkit#on}. */
+class OneObjectTest {
+
+    /** The confirm starts a saga, whose last step sends a message to an inbox. */
+    private static CoordkitSetup chain(Bookshop shop) {
+        CoordkitSetup setup = Coordkit.on(shop.pool).name("shop");
+        Saga<String> shipment = Saga.named("shipment", 1, Codec.text())
+                .step(SagaStep.<String, String, String>remote("pack", PACKER, (step, book) -> book))
+                .then(SagaStep.<String>local(
+                        "tell",
+                        (step, book) ->
+                                setup.kit().outbox().send(step.connection(), "mail", null, Codec.text(), book)));
+        return setup.participant(
+                        STOCK,
+                        Bookshop.stock((step, book, reserved) ->
+                                setup.kit().sagas().start(step.connection(), shipment, step.gid(), book)))
+                .participant(PACKER, Bookshop.packer())
+                .saga(shipment)
+                .destination("mail", message -> {
+                    String book = message.read(Codec.text());
+                    setup.kit().inbox("mail").once(message.id(), connection -> note(connection, "mailed " + book));
+                });
+    }
+
+    private static Outcome<String> sell(Coordkit kit, String gid, String book) throws InterruptedException {
+        return kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> tx.call(STOCK, book));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allParts_workOnOneDatabase_andOneCallWaitsForThem(Database kind) throws Exception {
+        try (Bookshop shop = new Bookshop(kind);
+                Coordkit kit = chain(shop).open();
+                Hold hold = kit.locks().mutex("checkout").acquire(PATIENCE)) {
+            assertThat(sell(kit, "order-" + kit.ids("order").next(), "atlas"))
+                    .isEqualTo(new Outcome.Committed<>("order-1", "reserved atlas"));
+            assertThat(sell(kit, "order-2", "none")).isInstanceOf(Outcome.Aborted.class);
+            kit.awaitIdle(PATIENCE);
+
+            hold.check();
+            assertThat(shop.effects())
+                    .containsExactlyInAnyOrder("reserved atlas", "sold atlas", "packed atlas", "mailed atlas");
+        }
+    }
+
+    @Test
+    void unusedParts_costNoTableThreadOrConnection() throws Exception {
+        try (Bookshop shop = new Bookshop(Database.H2)) {
+            ThreadGroup ofKit = new ThreadGroup("of-kit");
+            try (Coordkit kit = Bookshop.openIn(ofKit, Coordkit.on(shop.pool))) {
+                kit.awaitIdle(Duration.ZERO);
+                assertThat(ofKit.activeCount()).isZero();
+                assertThat(shop.pool.getHikariPoolMXBean().getActiveConnections())
+                        .isZero();
+                assertThat(shop.tablesOfCoordkit()).isEmpty();
+
+                kit.locks().mutex("first").acquire(PATIENCE).close();
+
+                assertThat(shop.tablesOfCoordkit()).isNotEmpty().allMatch(table -> table.startsWith("coordkit_lock"));
+                assertThat(ofKit.activeCount())
+                        .as("threads belong to the opener")
+                        .isPositive();
+            }
+        }
+    }
+
+    @Test
+    void aPartThatManyThreadsUseFirst_opensOnce() {
+        try (Bookshop shop = new Bookshop(Database.H2);
+                Coordkit kit = Coordkit.on(shop.pool).open()) {
+            List<CompletableFuture<Object>> users = Stream.generate(() -> CompletableFuture.<Object>supplyAsync(
+                            () -> kit.ids("order"), task -> new Thread(task).start()))
+                    .limit(8)
+                    .toList();
+
+            assertThat(users.stream().map(CompletableFuture::join).distinct()).hasSize(1);
+            assertThat(kit.idTags()).containsExactly("order");
+        }
+    }
+
+    @Test
+    void theStart_continuesUnfinishedWork_whichCanUseTheKit() throws Exception {
+        try (Bookshop shop = new Bookshop(Database.POSTGRESQL)) {
+            try (Coordkit broken = Coordkit.on(shop.pool)
+                    .name("shop")
+                    .participant(STOCK, Bookshop.stock((step, book, reserved) -> {
+                        throw new SQLException("the shelf is stuck");
+                    }))
+                    .open()) {
+                assertThat(sell(broken, "order-1", "atlas")).isInstanceOf(Outcome.Committed.class);
+            }
+            assertThat(shop.effects()).containsExactly("reserved atlas");
+
+            try (Coordkit kit = chain(shop).open()) {
+                Patiently.await("the mail", PATIENCE, () -> shop.effects().contains("mailed atlas"));
+                kit.awaitIdle(PATIENCE);
+            }
+            assertThat(shop.effects()).hasSize(4).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void close_rightAfterACommit_stillConfirms() throws Exception {
+        try (Bookshop shop = new Bookshop(Database.H2)) {
+            for (int i = 1; i <= 5; i++) {
+                try (Coordkit kit = Coordkit.on(shop.pool)
+                        .participant(STOCK, Bookshop.stock((step, book, reserved) -> LockSupport.parkNanos(50_000_000)))
+                        .open()) {
+                    sell(kit, "order-" + i, "book " + i).orElseThrow();
+                }
+                assertThat(shop.effects()).contains("sold book " + i);
+            }
+        }
+    }
+
+    @Test
+    void close_waitsForADelivery_whichCanStillOpenAPart() throws Exception {
+        try (Bookshop shop = new Bookshop(Database.H2)) {
+            CountDownLatch running = new CountDownLatch(1);
+            CompletableFuture<Long> id = new CompletableFuture<>();
+            CoordkitSetup setup = Coordkit.on(shop.pool);
+            Coordkit kit = setup.destination("mail", message -> {
+                        running.countDown();
+                        Thread.sleep(200);
+                        id.complete(setup.kit().ids("mail").next());
+                    })
+                    .open();
+            kit.outbox().inTransaction(connection -> kit.outbox().send(connection, "mail", null, new byte[0]));
+            running.await();
+
+            kit.close();
+
+            assertThat(id).isCompletedWithValue(1L);
+            assertThatThrownBy(kit::locks).hasMessageContaining("closed");
+            assertThat(shop.pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+        }
+    }
+
+    @Test
+    void awaitIdle_namesWhatIsOpen_withItsError() throws Exception {
+        Saga<String> stuck = Saga.named("stuck", 1, Codec.text()).then(SagaStep.<String>local("wrap", (step, book) -> {
+            throw new IOException("no paper");
+        }));
+        try (Bookshop shop = new Bookshop(Database.H2);
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .participant(STOCK, Bookshop.stock((step, book, reserved) -> {
+                            throw new SQLException("the shelf is stuck");
+                        }))
+                        .saga(stuck)
+                        .destination("mail", message -> {
+                            throw new IOException("no stamps");
+                        })
+                        .open()) {
+            sell(kit, "order-1", "atlas").orElseThrow();
+            kit.sagas().start(stuck, "parcel-1", "atlas");
+            kit.outbox().inTransaction(connection -> {
+                kit.outbox().send(connection, "mial", null, new byte[0]);
+                return kit.outbox().send(connection, "mail", null, new byte[0]);
+            });
+
+            Patiently.await(
+                    "the errors",
+                    PATIENCE,
+                    () -> Stream.of("is stuck", "no paper", "no stamps").allMatch(stillOpen(kit)::contains));
+            assertThat(stillOpen(kit))
+                    .contains("transaction 'order-1'", "participant 'stock'", "saga 'parcel-1'", "step 'wrap'")
+                    .contains("1 message waits for the destination 'mial'. None has failed");
+        }
+    }
+
+    private static String stillOpen(Coordkit kit) {
+        return assertThatThrownBy(() -> kit.awaitIdle(Duration.ofMillis(50)))
+                .isInstanceOf(TxnException.class)
+                .actual()
+                .getMessage();
+    }
+
+    @Test
+    void twoPhaseCommit_keepsItsLogBesideThatOfTcc() throws Exception {
+        try (Bookshop shop = new Bookshop(Database.H2);
+                Bookshop other = new Bookshop(Database.H2);
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .participant(STOCK, Bookshop.stock())
+                        .set("coordkit.two-phase.databases.other.jdbc-url", other.pool.getJdbcUrl())
+                        .open()) {
+            sell(kit, "order-1", "atlas").orElseThrow();
+            kit.twoPhase()
+                    .begin("transfer-1")
+                    .timeout(PATIENCE)
+                    .run(tx -> note(tx.connection("other"), "paid"))
+                    .orElseThrow();
+            kit.awaitIdle(PATIENCE);
+
+            assertThat(other.effects()).containsExactly("paid");
+            assertThat(shop.effects()).contains("sold atlas");
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.coordkit;
+
+import io.coordkit.internal.Framework;
+import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.outbox.Destination;
+import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.txn.internal.Transport;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchEndpointProvider;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The server of {@link CoordkitSetup#listen}, if there is one. Thread-safe. */
+final class KitServer implements WorkGate.Owner {
+    private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
+
+    private final Declarations declared;
+    private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
+    private volatile Transport.@Nullable Server server;
+
+    /** @param isAsked whether participants in other processes may ask this service for outcomes */
+    KitServer(Declarations declared, boolean isAsked) {
+        this.declared = declared;
+        boolean serves = !declared.served.isEmpty() || !declared.servedDestinations.isEmpty();
+        if (declared.listening == null && serves) {
+            throw new ConfigurationException(
+                    "serve(...) was called, but other services cannot reach this one. Call listen(address, access)");
+        }
+        if (declared.listening != null && !serves && !isAsked) {
+            throw new ConfigurationException("listen(...) was called, but nobody would call this service. Offer a"
+                    + " participant or a destination with serve(...), or remove listen(...)");
+        }
+        if (declared.listening == null && isAsked) {
+            log.warn("Participants in other processes cannot ask this service for outcomes. If it dies before a"
+                    + " decision, their reservations stay. Call listen(address, access), unless your own server"
+                    + " answers with kit.tcc().inquiries()");
+        }
+    }
+
+    void start(HostedParticipants participants, Map<String, InquiryEndpoint> logs) {
+        Transport.Listening listening = declared.listening;
+        if (listening == null) {
+            return;
+        }
+        Map<String, Destination> destinations = new TreeMap<>();
+        declared.servedDestinations.forEach((name, code) -> destinations.put(name, behindGate(name, code)));
+        Transport.Served served = new Transport.Served(
+                participants.served(BranchEndpoint.class), participants.served(SagaEndpoint.class), destinations, logs);
+        try {
+            Transport.Server started = listen(listening, served);
+            server = started;
+            log.info(
+                    "Listening on port {} for the participants {}, the destinations {} and questions to the logs {}",
+                    started.port(),
+                    declared.served,
+                    destinations.keySet(),
+                    logs.keySet());
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "Cannot listen on " + listening.address() + ": " + e.getMessage()
+                            + ". Check that the address belongs to this machine, and that no other program uses the port",
+                    e);
+        }
+    }
+
+    private static Transport.Server listen(Transport.Listening listening, Transport.Served served) throws IOException {
+        for (BranchEndpointProvider provider : ServiceLoader.load(BranchEndpointProvider.class)) {
+            Optional<Transport.Server> started =
+                    provider instanceof Transport transport ? transport.listen(listening, served) : Optional.empty();
+            if (started.isPresent()) {
+                return started.get();
+            }
+        }
+        throw ServiceFiles.notFound(
+                BranchEndpointProvider.class, "listen(...) needs an HttpAccess of txn-http, or an Access of txn-grpc");
+    }
+
+    /** So the kit's close waits for a running delivery before it closes the parts that the delivery uses. */
+    private Destination behindGate(String name, Destination code) {
+        Framework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
+        return message -> gate.enter().run(() -> {
+            code.deliver(message);
+            WorkGate.requireNotExpired();
+            return message;
+        });
+    }
+
+    OptionalInt port() {
+        Transport.Server started = server;
+        return started == null ? OptionalInt.empty() : OptionalInt.of(started.port());
+    }
+
+    @Override
+    public WorkGate gate() {
+        return gate;
+    }
+
+    void close() {
+        Optional.ofNullable(server).ifPresent(Transport.Server::close);
+    }
+}

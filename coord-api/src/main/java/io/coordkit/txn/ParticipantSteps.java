@@ -1,0 +1,16 @@
+package io.coordkit.txn;
+
+/**
+ * The business logic of a participant, for {@link io.coordkit.CoordkitSetup}. Do not implement this interface directly.
+ * There are three kinds:
+ *
+ * <ul>
+ *   <li>{@code TccSteps}: try, confirm and cancel in your own database
+ *   <li>{@code OutsideSteps.withGuarantee}: try, confirm and cancel at an outside service
+ *   <li>{@code GuardedSagaParticipant.steps}: an action and its compensation, for sagas
+ * </ul>
+ *
+ * @param <Q> the type of the request
+ * @param <R> the type of the result; {@code Void} if there is none
+ */
+public interface ParticipantSteps<Q, R> {}
