@@ -50,6 +50,19 @@ record Borrowed(Connection connection, @Nullable Spare spare, int networkTimeout
         }
     }
 
+    /**
+     * Closes the connection itself, so that its pool drops it. HikariCP notices that only from a call that fails. It would
+     * otherwise lend the connection again without a check, because it was in use a moment ago.
+     */
+    void abort() {
+        try {
+            connection.abort(Runnable::run);
+            connection.createStatement().close();
+        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+            log.trace("A bad connection is closed", e);
+        }
+    }
+
     /** Gives the connection to its pool, also if it is a spare one. */
     void discard() {
         close();

@@ -220,9 +220,9 @@ final class Connections {
             } else if (!isBroken && !mayBeReadOnly) {
                 mayBeReadOnly = true;
             } else if (isBroken || pool.filter(KnownPool::noticesAborts).isPresent()) {
-                borrowed.connection().abort(Runnable::run);
+                borrowed.abort();
             }
-        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+        } catch (RuntimeException e) { // of the pool
             log.debug("A bad connection could not be closed", e);
         }
         borrowed.discard();

@@ -38,6 +38,7 @@ final class Spare {
         if (taken == null || isTrusted || taken.works()) {
             return taken;
         }
+        taken.abort();
         taken.discard();
         return null;
     }
@@ -122,6 +123,9 @@ final class Spare {
             giveBack(fresh.of(this));
         }
         if (surplus != null) {
+            if (isKept && !surplus.works()) {
+                surplus.abort();
+            }
             surplus.close();
         }
     }
@@ -136,14 +140,12 @@ final class Spare {
 
     /** Returns the connection to its pool: at once, or after its use. */
     void close() {
-        Borrowed kept;
         synchronized (this) {
             isClosed = true;
-            kept = idle;
-            idle = null;
         }
+        Borrowed kept = take();
         if (kept != null) {
-            kept.close();
+            kept.discard();
         }
     }
 }

@@ -51,6 +51,21 @@ class SpareConnectionsTest {
         return lane;
     }
 
+    private DataSource pool(String product, TestDatabase database, int size) throws SQLException {
+        if (product.equals("HikariCP")) {
+            return closeLater(database.hikari(size));
+        }
+        if (product.equals("Tomcat")) {
+            var tomcat = database.tomcat(size);
+            opened.add(tomcat::close);
+            return tomcat;
+        }
+        BasicDataSource dbcp = closeLater(new BasicDataSource());
+        dbcp.setUrl(database.url());
+        dbcp.setMaxTotal(size);
+        return dbcp;
+    }
+
     private void hold(DataSource pool, int connections) throws SQLException {
         for (int i = 0; i < connections; i++) {
             closeLater(pool.getConnection());
@@ -70,18 +85,7 @@ class SpareConnectionsTest {
     @ValueSource(strings = {"HikariCP", "Tomcat", "DBCP"})
     void exhaustedPool_stillServesEveryCall(String product) throws Exception {
         TestDatabase database = TestDatabase.of(Kind.H2);
-        DataSource pool;
-        if (product.equals("HikariCP")) {
-            pool = closeLater(database.hikari(8));
-        } else if (product.equals("Tomcat")) {
-            var tomcat = database.tomcat(8);
-            opened.add(tomcat::close);
-            pool = tomcat;
-        } else {
-            BasicDataSource dbcp = closeLater(new BasicDataSource()); // has 8 by default
-            dbcp.setUrl(database.url());
-            pool = dbcp;
-        }
+        DataSource pool = pool(product, database, 8);
         Lane lane = reserved(pool, Lane.Use.STATEMENTS);
         hold(pool, 7);
 
@@ -203,5 +207,33 @@ class SpareConnectionsTest {
         Patiently.await("the server has closed it", Duration.ofSeconds(20), () -> database.number(kept) == 0);
 
         assertWritesArrive(renewals, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HikariCP, MARIADB, false",
+        "HikariCP, MARIADB, true",
+        "HikariCP, POSTGRESQL, false",
+        "Tomcat, MARIADB, false",
+        "DBCP, MARIADB, false"
+    })
+    void keptConnectionThatDiedOverNight_isLentToNobody(String product, Kind kind, boolean released) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        DataSource pool = pool(product, database, 1);
+        Lane renewals = reserved(pool, Lane.Use.RENEWALS);
+        boolean isMariaDb = kind == Kind.MARIADB;
+        long kept = renewals.once(sql ->
+                sql.one(row -> row.getLong(1), isMariaDb ? "SELECT CONNECTION_ID()" : "SELECT pg_backend_pid()"));
+        database.execute(isMariaDb ? "KILL " + kept : "SELECT pg_terminate_backend(" + kept + ", 20000)");
+        Thread.sleep(600); // a connection that was just used is not checked
+
+        if (released) {
+            renewals.release();
+            try (Connection ofApplication = pool.getConnection()) {
+                assertThat(ofApplication.isValid(20)).isTrue();
+            }
+        } else {
+            assertWritesArrive(renewals, 1);
+        }
     }
 }
