@@ -1,11 +1,13 @@
 package io.coordkit.hibernate;
 
 import io.coordkit.hibernate.internal.EntityIdGenerator;
+import io.coordkit.hibernate.internal.OnlyOnIds;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.hibernate.annotations.AttributeBinderType;
 import org.hibernate.annotations.IdGeneratorType;
 
 /**
@@ -16,6 +18,7 @@ import org.hibernate.annotations.IdGeneratorType;
  * {@link HibernateIds#settings}.
  */
 @Documented
+@AttributeBinderType(binder = OnlyOnIds.class)
 @IdGeneratorType(EntityIdGenerator.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.METHOD})
@@ -25,8 +28,8 @@ public @interface GeneratedId {
     String value();
 
     /**
-     * Whether a new entity keeps an id that the application has set. The id 0 counts as not set. By default, Hibernate
-     * refuses such an entity.
+     * Whether a new entity keeps an id that the application has set. The id 0 counts as not set. By default, such an
+     * entity is refused.
      *
      * <p>If this is true, the id no longer tells Hibernate whether an entity is new. So {@code merge} inserts an entity
      * again whose row was deleted.

@@ -15,6 +15,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.MappedSuperclass;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.hibernate.SessionFactory;
@@ -63,8 +64,9 @@ class GeneratedIdTest {
         return all;
     }
 
-    private static SessionFactory hibernate(Class<?> entity, Map<String, Object> settings) {
-        Configuration configuration = new Configuration().addAnnotatedClass(entity);
+    static SessionFactory hibernate(Map<String, Object> settings, Class<?>... entities) {
+        Configuration configuration = new Configuration();
+        List.of(entities).forEach(configuration::addAnnotatedClass);
         configuration.getProperties().putAll(withDatabase(settings));
         return configuration.buildSessionFactory();
     }
@@ -90,18 +92,18 @@ class GeneratedIdTest {
 
     @Test
     void withoutSpring_theSettingsBringTheGenerators() {
-        try (SessionFactory sessions = hibernate(Parcel.class, HibernateIds.settings(kit::ids))) {
+        try (SessionFactory sessions = hibernate(HibernateIds.settings(kit::ids), Parcel.class)) {
             assertParcelGetsAnId(sessions);
         }
     }
 
     @Test
     void mistakes_stopTheStart() {
-        assertThatThrownBy(() -> hibernate(Parcel.class, Map.of()))
+        assertThatThrownBy(() -> hibernate(Map.of(), Parcel.class))
                 .hasStackTraceContaining("Numbered.id has no generators. Add HibernateIds.settings");
-        assertThatThrownBy(() -> hibernate(Parcel.class, HibernateIds.settings(Map.<String, IdGenerator>of()::get)))
+        assertThatThrownBy(() -> hibernate(HibernateIds.settings(Map.<String, IdGenerator>of()::get), Parcel.class))
                 .hasStackTraceContaining("no generator for the tag 'parcel'");
-        assertThatThrownBy(() -> hibernate(Small.class, HibernateIds.settings(kit::ids)))
+        assertThatThrownBy(() -> hibernate(HibernateIds.settings(kit::ids), Small.class))
                 .hasStackTraceContaining("Small.id needs the type Long or long");
     }
 

@@ -6,15 +6,22 @@ import io.coordkit.id.IdGenerator;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.function.Function;
+import org.hibernate.StatelessSession;
 import org.hibernate.engine.config.spi.ConfigurationService;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.generator.AnnotationBasedGenerator;
 import org.hibernate.generator.BeforeExecutionGenerator;
 import org.hibernate.generator.EventType;
 import org.hibernate.generator.GeneratorCreationContext;
+import org.hibernate.id.IdentifierGenerationException;
+import org.hibernate.mapping.Component;
+import org.hibernate.mapping.Property;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CompositeType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +36,8 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
 
     private @Nullable IdGenerator ids;
     private boolean keepAssigned;
+    private String place = "@GeneratedId";
+    private String attribute = "";
 
     /** Is called by Hibernate 7.3 and later. */
     @Override
@@ -40,8 +49,10 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
     @Override
     @SuppressWarnings("removal")
     public void initialize(GeneratedId annotation, Member id, GeneratorCreationContext context) {
-        String place = "@GeneratedId on " + id.getDeclaringClass().getName() + "." + id.getName();
-        Class<?> type = id instanceof Method getter ? getter.getReturnType() : ((Field) id).getType();
+        place = "@GeneratedId on " + id.getDeclaringClass().getName() + "." + id.getName();
+        attribute = id instanceof Method ? id.getName().replaceFirst("^get", "") : id.getName();
+        Type declared = id instanceof Method getter ? getter.getGenericReturnType() : ((Field) id).getGenericType();
+        Class<?> type = declared instanceof Class<?> plain ? plain : mappedType(context);
         if (type != long.class && !type.isAssignableFrom(Long.class)) {
             throw new ConfigurationException(place + " needs the type Long or long, but the id is " + type.getName());
         }
@@ -61,13 +72,52 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
         keepAssigned = annotation.keepAssigned();
     }
 
+    /** Returns what a type variable stands for. For a part of an id, Hibernate 6 names the whole id, or nothing. */
+    private Class<?> mappedType(GeneratorCreationContext context) {
+        Property property = context.getProperty();
+        if (property != null && !property.isComposite()) {
+            return property.getType().getReturnedClass();
+        }
+        return context.getPersistentClass().getIdentifier() instanceof Component id
+                ? id.getProperties().stream()
+                        .filter(part -> part.getName().equalsIgnoreCase(attribute))
+                        .<Class<?>>map(part -> part.getType().getReturnedClass())
+                        .findFirst()
+                        .orElse(Long.class)
+                : Long.class;
+    }
+
     @Override
     public Object generate(
-            SharedSessionContractImplementor session, Object entity, @Nullable Object current, EventType event) {
-        if (keepAssigned && current instanceof Long assigned && assigned != 0) {
-            return assigned;
+            SharedSessionContractImplementor session,
+            @Nullable Object entity,
+            @Nullable Object current,
+            EventType event) {
+        Object found = keepAssigned || entity == null ? current : unnoticed(session, entity);
+        if (!(found instanceof Long assigned) || assigned == 0) {
+            return Objects.requireNonNull(ids).next();
         }
-        return Objects.requireNonNull(ids).next();
+        if (!keepAssigned) {
+            throw new IdentifierGenerationException(place + " got a new entity that already has the id " + assigned
+                    + ". Leave the id empty, or write keepAssigned = true");
+        }
+        return assigned;
+    }
+
+    /** Returns the entity's id in the cases in which Hibernate would overwrite it without a check. */
+    private @Nullable Object unnoticed(SharedSessionContractImplementor session, Object entity) {
+        EntityPersister persister = session.getEntityPersister(null, entity);
+        if (persister.getIdentifierType() instanceof CompositeType parts) {
+            Object id = persister.getIdentifier(entity, session);
+            String[] names = parts.getPropertyNames();
+            for (int index = 0; id != null && index < names.length; index++) {
+                if (names[index].equalsIgnoreCase(attribute)) {
+                    return parts.getPropertyValue(id, index, session);
+                }
+            }
+            return null;
+        }
+        return session instanceof StatelessSession ? persister.getIdentifier(entity, session) : null;
     }
 
     @Override
@@ -78,5 +128,12 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
     @Override
     public EnumSet<EventType> getEventTypes() {
         return EnumSet.of(EventType.INSERT);
+    }
+
+    /** Hibernate ends its refusal of {@code insert ... select} with this text. */
+    @Override
+    public String toString() {
+        return place
+                + ", whose ids the database cannot compute. Select the ids too, or persist the entities one by one";
     }
 }
