@@ -26,6 +26,11 @@ public final class TxnCommands {
         return command("txn force", gid, commit ? "--commit" : "--abort", "--reason TEXT");
     }
 
+    /** Returns the command that ends the prepared branches of a transaction. */
+    public static String end(String gid, String... options) {
+        return command("in-doubt end", gid, (String.join(" ", options) + " --reason TEXT").strip());
+    }
+
     /** Returns a command for one branch at its participant. The verb is one such as {@code show} or {@code stop}. */
     public static String branch(boolean isOutside, String verb, String id, String... options) {
         return command((isOutside ? "outside " : "reservation ") + verb, id, options);

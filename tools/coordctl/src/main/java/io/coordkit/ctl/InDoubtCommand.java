@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.Detail;
 import io.coordkit.console.internal.PreparedSection;
+import io.coordkit.txn.internal.TxnDesk;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,17 +16,32 @@ import picocli.CommandLine.Command;
         name = "in-doubt",
         description = {
             "List the prepared branches of two-phase commit, with what the log says about each, and what to do.",
-            "A prepared branch keeps its locks. This command ends no branch."
-        })
+            "A prepared branch keeps its locks. Without 'end', this command ends no branch."
+        },
+        subcommands = InDoubtEndCommand.class)
 final class InDoubtCommand implements Subcommand {
-    @Override
-    public int run(Invocation call) {
+    /** Opens the log and the databases of two-phase commit. */
+    static TxnDesk desk(Invocation call) {
         if (!call.application().has(TxnStores.TWO_PHASE)) {
             throw new ConfigurationException(
                     "in-doubt needs the settings coordkit.two-phase.log and"
                             + " coordkit.two-phase.databases. If the application uses two-phase commit, name its file with --config");
         }
-        PreparedSection section = new PreparedSection(List.of(TxnStores.desk(call, TxnStores.TWO_PHASE)));
+        TxnDesk desk = TxnStores.desk(call, TxnStores.TWO_PHASE);
+        try {
+            desk.log().identity();
+        } catch (ConfigurationException e) {
+            throw new ConfigurationException(
+                    e.getMessage() + ". If the log is lost, create an empty one: start the application, or run the SQL"
+                            + " of coordctl schema",
+                    e);
+        }
+        return desk;
+    }
+
+    @Override
+    public int run(Invocation call) {
+        PreparedSection section = new PreparedSection(List.of(desk(call)));
         List<CoordException> failures = new ArrayList<>();
         List<Detail> branches = section.branches(failure -> failures.add(failure.getValue()));
         call.printer()

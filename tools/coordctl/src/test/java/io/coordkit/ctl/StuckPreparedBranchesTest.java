@@ -115,8 +115,7 @@ class StuckPreparedBranchesTest {
 
         shop.with("two-phase", Store.H2.create()).start().close();
         assertThat(inDoubt("log says")).containsExactly("not its log", "not its log");
-        assertThat(inDoubt("what to do").get(0))
-                .contains("with the log 'default'", "by hand as in docs/production.md, 'Two-phase commit'");
+        assertThat(inDoubt("what to do").get(0)).contains("with the log 'default'", "--log-lost");
         commitByHand(store, orders, gid + "-a");
 
         shop.with("two-phase", log);
@@ -203,6 +202,28 @@ class StuckPreparedBranchesTest {
                         "the end",
                         () -> inDoubt("gid").isEmpty() && stock.inDoubt().isEmpty());
             }
+            assertThat(items(url)).hasSize(items);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stock, 1", "bank, 0"})
+    void theBranchOfAParticipantThatIsDown_endsByTheAdvice(String called, int items) throws Exception {
+        String url = database(Store.POSTGRESQL);
+        try (Coordkit kit = shop.with("two-phase", Store.H2.create())
+                .set("two-phase.lease", "PT2M")
+                .start()) {
+            TxnOrigin origin = commitAt(kit, called);
+            try (XaParticipant<String> stock = participant(url)
+                    .asks("default", inquiry -> new CompletableFuture<>())
+                    .open()) {
+                send(stock, Operation.TRY, origin);
+            }
+            shop.set("two-phase.databases.stock.jdbc-url", url);
+
+            shop.follow(inDoubt("what to do").get(0));
+
+            assertThat(inDoubt("gid")).isEmpty();
             assertThat(items(url)).hasSize(items);
         }
     }

@@ -27,7 +27,8 @@ record LiveDatabases(List<InDoubtScan> scans, @Nullable OnePhase onePhase) imple
                         each.coordinator(),
                         each.deadline(),
                         "",
-                        each.age()))
+                        each.age(),
+                        null))
                 .toList();
         Map<String, CoordException> failures = new LinkedHashMap<>();
         scans.forEach(scan -> scan.failure().ifPresent(failure -> failures.put(scan.databaseName(), failure)));

@@ -10,14 +10,14 @@ import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.XaAccess;
+import io.coordkit.txn.twophase.OutsideBranch.Owner;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
  * Each call opens its own connections. Thread-safe.
  *
  * @param home the name of the transaction log
+ * @param replaced the mark of a lost log that this log replaces
  */
-record OutsideDatabases(List<Database> databases, String home, LogAccess log) implements XaAccess {
+record OutsideDatabases(List<Database> databases, String home, Optional<String> replaced, LogAccess log)
+        implements XaAccess {
     private static final Logger logger = LoggerFactory.getLogger(OutsideDatabases.class);
 
     /** One database, with a source for reading and one for writing. They differ only for embedded databases. */
@@ -52,81 +54,65 @@ record OutsideDatabases(List<Database> databases, String home, LogAccess log) im
         }
     }
 
-    /**
-     * What a database's server lists.
-     *
-     * @param coordinators the owner in the ids of this log's coordinators in this database; empty if there is none
-     * @param sentNames the coordinators' names for this database's participants, for the branches that have one
-     */
-    private record Found(List<BranchXid> branches, Optional<String> coordinators, Map<BranchXid, String> sentNames) {}
-
     @Override
     public Listing prepared() {
         String identity = log.identity();
-        Map<BranchXid, Prepared> branches = new LinkedHashMap<>();
+        Map<BranchXid, OutsideBranch> branches = new LinkedHashMap<>();
         Map<String, CoordException> failures = new LinkedHashMap<>();
         for (Database database : databases) {
             try {
-                Found found = database.ask(false, session -> list(database, session, identity));
                 // MySQL lists the branches of all databases of its server. The owner tells which database has a branch.
-                for (BranchXid xid : found.branches()) {
-                    if (found.coordinators().equals(Optional.of(xid.owner()))) {
-                        branches.put(xid, prepared(database, xid, null, ""));
-                    } else if (found.sentNames().containsKey(xid) || !branches.containsKey(xid)) {
-                        String other = isOfParticipant(xid, identity) ? "" : xid.home();
-                        branches.put(
-                                xid, prepared(database, xid, found.sentNames().getOrDefault(xid, ""), other));
+                for (OutsideBranch branch : database.ask(false, session -> list(database, session, identity))) {
+                    if (branch.owner() != Owner.UNKNOWN || !branches.containsKey(branch.xid())) {
+                        branches.put(branch.xid(), branch);
                     }
                 }
             } catch (CoordException e) {
                 failures.put(database.name(), e);
             }
         }
-        return new Listing(List.copyOf(branches.values()), failures);
+        return new Listing(branches.values().stream().map(OutsideBranch::shown).toList(), failures);
     }
 
-    private static Found list(Database database, XaSession session, String identity) throws SQLException, XAException {
+    private List<OutsideBranch> list(Database database, XaSession session, String identity)
+            throws SQLException, XAException {
         XaServer server = XaServer.of(session, database.reading());
         Optional<Table> names = database.table(session, ResourceName.TABLE);
-        List<BranchXid> branches = server.inDoubt(session);
-        if (names.isEmpty()) {
-            return new Found(branches, Optional.empty(), Map.of());
-        }
         Optional<String> schema = server.schemaName(session);
-        return new Found(
-                branches,
-                new ResourceName(names.get(), schema, identity).storedOwner(session),
-                sentNames(session, new ResourceName(names.get(), schema, XaParticipant.USER), branches));
-    }
-
-    private static Map<BranchXid, String> sentNames(
-            XaSession session, ResourceName participants, List<BranchXid> branches) throws SQLException {
-        Optional<String> owner = participants.storedOwner(session);
-        Map<BranchXid, String> names = new HashMap<>();
-        for (BranchXid xid : branches) {
-            if (owner.equals(Optional.of(xid.owner()))) {
-                participants.participant(session, xid.id().participantCode()).ifPresent(name -> names.put(xid, name));
+        List<OutsideBranch> branches = new ArrayList<>();
+        for (BranchXid xid : server.inDoubt(session)) {
+            Owner owner = Owner.UNKNOWN;
+            String sentName = "";
+            if (names.isPresent()) {
+                ResourceName participants = new ResourceName(names.get(), schema, XaParticipant.USER);
+                owner = owner(session, xid, new ResourceName(names.get(), schema, identity), participants);
+                if (owner == Owner.PARTICIPANTS) {
+                    sentName = participants
+                            .participant(session, xid.id().participantCode())
+                            .orElse("");
+                }
             }
+            branches.add(new OutsideBranch(
+                    database, xid, owner, sentName, xid.isDecidedBy(home), hasOurMark(xid, identity)));
         }
-        return names;
+        return branches;
     }
 
-    /** Whether a remote participant has prepared the branch for a coordinator of this log. */
-    private boolean isOfParticipant(BranchXid xid, String identity) {
+    private static Owner owner(XaSession session, BranchXid xid, ResourceName coordinators, ResourceName participants)
+            throws SQLException {
+        if (coordinators.storedOwner(session).equals(Optional.of(xid.owner()))) {
+            return Owner.OUR_COORDINATORS;
+        }
+        if (participants.storedOwner(session).equals(Optional.of(xid.owner()))) {
+            return Owner.PARTICIPANTS;
+        }
+        return coordinators.isOwnerOfAnotherUser(session, xid.owner()) ? Owner.OTHER_COORDINATORS : Owner.UNKNOWN;
+    }
+
+    /** Whether the branch has the mark of this log, or of the one that it replaces. */
+    private boolean hasOurMark(BranchXid xid, String identity) {
         String mark = xid.coordinator().mark();
-        return !mark.isEmpty() && identity.startsWith(mark) && xid.isDecidedBy(home);
-    }
-
-    private static Prepared prepared(Database database, BranchXid xid, @Nullable String participant, String otherLog) {
-        return new Prepared(
-                database.name(),
-                xid.gid(),
-                participant == null ? xid.branch() : xid.number(),
-                participant,
-                xid.coordinator().toString(),
-                xid.deadline(),
-                otherLog,
-                null);
+        return !mark.isEmpty() && (identity.startsWith(mark) || replaced.equals(Optional.of(mark)));
     }
 
     @Override

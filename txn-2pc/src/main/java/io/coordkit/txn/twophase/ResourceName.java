@@ -32,6 +32,7 @@ final class ResourceName {
     private static final int OWNERS = RADIX * RADIX * RADIX * RADIX;
 
     private final Table table;
+    private final String place;
     private final String key;
 
     /**
@@ -41,9 +42,9 @@ final class ResourceName {
      */
     ResourceName(Table table, Optional<String> schema, String user) {
         this.table = table;
-        this.key = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
-                        .orElse("")
-                + user;
+        this.place = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
+                .orElse("");
+        this.key = place + user;
     }
 
     /**
@@ -86,6 +87,13 @@ final class ResourceName {
     /** Returns the {@link #owner} if it is stored. Changes nothing. */
     Optional<String> storedOwner(Statements sql) throws SQLException {
         return read(sql, OWNER + key).map(Kept::name);
+    }
+
+    /** Whether this id is the {@link #owner} for another user of the same schema. Changes nothing. */
+    boolean isOwnerOfAnotherUser(Statements sql, String owner) throws SQLException {
+        String query = "SELECT home FROM " + table + " WHERE name = ?";
+        return sql.list(row -> row.getString(1), query, owner).stream()
+                .anyMatch(home -> home.startsWith(OWNER + place) && !home.equals(OWNER + key));
     }
 
     /** Stores a participant's name under this code, unless the code is taken. Returns the code's name. */

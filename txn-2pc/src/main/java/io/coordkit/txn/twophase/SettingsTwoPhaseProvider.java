@@ -81,7 +81,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                     database(name, own, url -> EmbeddedFiles.existing(url, true)),
                     own.text("schema").or(() -> settings.text("schema"))));
         }
-        return new OutsideDatabases(databases, settings.text("home").orElse("default"), log);
+        return new OutsideDatabases(databases, settings.text("home").orElse("default"), settings.text("replaces"), log);
     }
 
     private static XaDatabase database(String name, Settings settings, UnaryOperator<String> address) {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ThreePhaseRows {
     private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
-    private static final String TABLE = "coordkit_xa_three_phase";
+    static final String TABLE = "coordkit_xa_three_phase";
     private static final String ONE = " WHERE gid = ? AND branch = ?";
     /** Selects branches that have not committed or rolled back by themselves. */
     private static final String OPEN = " AND state IN ('C', 'P')";
@@ -163,7 +163,7 @@ final class ThreePhaseRows {
                 return State.CAN_COMMIT;
             } catch (SQLException e) {
                 if (Failure.of(e) == Failure.DUPLICATE_KEY) {
-                    return state(sql, name).orElse(State.CAN_COMMIT);
+                    return state(sql, table, name).orElse(State.CAN_COMMIT);
                 }
                 throw e;
             }
@@ -189,10 +189,10 @@ final class ThreePhaseRows {
     }
 
     Optional<State> find(BranchName name) {
-        return ask(sql -> state(sql, name));
+        return ask(sql -> state(sql, table, name));
     }
 
-    private Optional<State> state(Statements sql, BranchName name) throws SQLException {
+    static Optional<State> state(Statements sql, Table table, BranchName name) throws SQLException {
         String query = "SELECT state, decided FROM " + table + ONE;
         return sql.first(row -> State.of(row.getString("state"), row.getString("decided")), query, key(name));
     }
@@ -213,7 +213,7 @@ final class ThreePhaseRows {
     Optional<State> undecided(BranchName name) {
         return ask(sql -> {
             sql.update("UPDATE " + table + " SET changed_ms = " + now + ONE + UNDECIDED, key(name));
-            return state(sql, name);
+            return state(sql, table, name);
         });
     }
 
@@ -249,18 +249,24 @@ final class ThreePhaseRows {
      * if it has no row.
      */
     Optional<State> decide(BranchName name, boolean commit) {
-        return ask(sql -> noteDecision(sql, name, commit, OPEN) > 0
+        return ask(sql -> decide(sql, table, name, commit));
+    }
+
+    static Optional<State> decide(Statements sql, Table table, BranchName name, boolean commit) throws SQLException {
+        return noteDecision(sql, table, name, commit, OPEN) > 0
                 ? Optional.of(commit ? State.TOLD_COMMIT : State.TOLD_ABORT)
-                : state(sql, name));
+                : state(sql, table, name);
     }
 
     /** Stores the decision about a branch that has already committed or rolled back by itself. */
     void noteDecision(BranchName name, boolean commit) {
-        ask(sql -> noteDecision(sql, name, commit, ""));
+        ask(sql -> noteDecision(sql, table, name, commit, ""));
     }
 
-    private int noteDecision(Statements sql, BranchName name, boolean commit, String condition) throws SQLException {
-        String update = "UPDATE " + table + " SET decided = ?, decided_ms = " + now + ONE + condition;
+    private static int noteDecision(Statements sql, Table table, BranchName name, boolean commit, String condition)
+            throws SQLException {
+        String update = "UPDATE " + table + " SET decided = ?, decided_ms = "
+                + sql.dialect().nowMillis() + ONE + condition;
         return sql.update(update, commit ? COMMIT : ABORT, key(name));
     }
 

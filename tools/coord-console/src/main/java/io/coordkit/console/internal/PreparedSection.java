@@ -1,7 +1,6 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
@@ -20,7 +19,7 @@ import java.util.function.Consumer;
 
 /**
  * The prepared branches in the databases of two-phase commit, with what the log says about each. It has no actions,
- * because only coordinators end branches. A database that does not answer gets a row of its own. Thread-safe.
+ * but names the command that ends a branch. A database that does not answer gets a row of its own. Thread-safe.
  */
 public final class PreparedSection implements Section {
     /** Running coordinators end a branch within this time after its deadline or its decision. */
@@ -106,8 +105,8 @@ public final class PreparedSection implements Section {
             return new Verdict(
                     "not its log",
                     "It belongs to another log or database. Use the settings of the application with the log '"
-                            + branch.otherLog() + "'. If that log is lost, compare the data, and end the branch by hand"
-                            + " as in docs/production.md, 'Two-phase commit'",
+                            + branch.otherLog() + "'. Only if that log is lost, compare the data, and add --commit or"
+                            + " --abort to: " + TxnCommands.end(branch.gid(), "--log-lost"),
                     isOverdue);
         }
         Optional<TxnEntry> found = desk.log().find(branch.gid());
@@ -118,40 +117,35 @@ public final class PreparedSection implements Section {
                             "Wait, because it can commit until its deadline. To abort it now, run: "
                                     + TxnCommands.force(branch.gid(), false),
                             false)
-                    : new Verdict("undecided, too late to commit", advice(branch, "rolled back"), isOverdue);
+                    : new Verdict(
+                            "undecided, too late to commit", advice(branch, "rolled back") + atOnce(branch), isOverdue);
         }
         TxnEntry entry = found.get();
         if (!entry.unreadable().isEmpty()) {
             return new Verdict("unreadable", "See: " + TxnCommands.show(entry.gid()), true);
         }
-        Optional<TxnEntry.Branch> committed = committed(entry, branch);
+        Optional<TxnEntry.Branch> committed =
+                branch.inCommit(entry, Objects.requireNonNullElse(branch.participant(), ""));
         String condition = committed
                 .filter(each -> "".equals(branch.participant()))
                 .map(each -> " if it belongs to '" + each.participant() + "'")
                 .orElse("");
         String says = committed.isPresent() ? "commit" + condition : "roll back";
+        String command =
+                condition.isEmpty() ? atOnce(branch) : atOnce(branch, "--participant " + branch.branch() + "=NAME");
         // A participant asks for the outcome itself, even if the coordinator has given up.
         return entry.isMarked() && branch.participant() == null
-                ? new Verdict(says, TxnViews.advice(entry), true)
+                ? new Verdict(says, "Its coordinator has given up" + command, true)
                 : new Verdict(
                         says,
-                        advice(branch, committed.isPresent() ? "committed" + condition : "rolled back"),
+                        advice(branch, committed.isPresent() ? "committed" + condition : "rolled back") + command,
                         isOverdue
                                 || entry.isMarked()
                                 || entry.status().decided().plus(OVERDUE).isBefore(now));
     }
 
-    /** Another run of the gid may have prepared the same number at another participant. */
-    private static Optional<TxnEntry.Branch> committed(TxnEntry entry, Prepared branch) {
-        BranchIdentity prepared = BranchIdentity.of(branch.gid(), branch.branch())
-                .sentTo(Objects.requireNonNullElse(branch.participant(), ""));
-        return entry.branches().stream()
-                .filter(each -> entry.status().state().isCommit())
-                .filter(each -> !BranchIdentity.of(entry.gid(), each.id())
-                        .sentTo(each.participant())
-                        .compare(prepared)
-                        .isForeign())
-                .findFirst();
+    private static String atOnce(Prepared branch, String... options) {
+        return ". To end it now, run: " + TxnCommands.end(branch.gid(), options);
     }
 
     private static String advice(Prepared branch, String end) {
