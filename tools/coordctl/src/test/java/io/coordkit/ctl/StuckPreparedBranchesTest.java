@@ -179,9 +179,14 @@ class StuckPreparedBranchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stock, commit, 1", "bank, roll back, 0"})
-    void aParticipantsBranch_commitsOnlyIfTheCommittedRunHasCalledIt(String called, String says, int items)
-            throws Exception {
+    @CsvSource({
+        "stock, commit, 1, false",
+        "bank, roll back, 0, false",
+        "stock, commit, 1, true",
+        "bank, roll back, 0, true"
+    })
+    void aParticipantsBranch_commitsOnlyIfTheCommittedRunHasCalledIt(
+            String called, String says, int items, boolean byCommand) throws Exception {
         String url = database(Store.POSTGRESQL);
         try (Coordkit kit = shop.with("two-phase", Store.H2.create())
                 .set("two-phase.lease", "PT2M")
@@ -196,34 +201,16 @@ class StuckPreparedBranchesTest {
             shop.set("two-phase.databases.stock.jdbc-url", url);
             assertThat(inDoubt("log says")).containsExactly(says);
             assertThat(inDoubt("what to do").get(0)).contains("its participant runs", "start them");
+            if (byCommand) {
+                shop.follow(inDoubt("what to do").get(0));
+                assertThat(inDoubt("gid")).isEmpty();
+            }
             try (XaParticipant<String> stock =
                     participant(url).asks("default", kit.twoPhase().inquiries()).open()) {
                 await(
                         "the end",
                         () -> inDoubt("gid").isEmpty() && stock.inDoubt().isEmpty());
             }
-            assertThat(items(url)).hasSize(items);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"stock, 1", "bank, 0"})
-    void theBranchOfAParticipantThatIsDown_endsByTheAdvice(String called, int items) throws Exception {
-        String url = database(Store.POSTGRESQL);
-        try (Coordkit kit = shop.with("two-phase", Store.H2.create())
-                .set("two-phase.lease", "PT2M")
-                .start()) {
-            TxnOrigin origin = commitAt(kit, called);
-            try (XaParticipant<String> stock = participant(url)
-                    .asks("default", inquiry -> new CompletableFuture<>())
-                    .open()) {
-                send(stock, Operation.TRY, origin);
-            }
-            shop.set("two-phase.databases.stock.jdbc-url", url);
-
-            shop.follow(inDoubt("what to do").get(0));
-
-            assertThat(inDoubt("gid")).isEmpty();
             assertThat(items(url)).hasSize(items);
         }
     }
