@@ -115,8 +115,7 @@ class StuckPreparedBranchesTest {
 
         shop.with("two-phase", Store.H2.create()).start().close();
         assertThat(inDoubt("log says")).containsExactly("not its log", "not its log");
-        assertThat(inDoubt("what to do").get(0))
-                .contains("with the log 'default'", "by hand as in docs/production.md, 'Two-phase commit'");
+        assertThat(inDoubt("what to do").get(0)).contains("with the log 'default'", "--log-lost");
         commitByHand(store, orders, gid + "-a");
 
         shop.with("two-phase", log);
@@ -180,9 +179,14 @@ class StuckPreparedBranchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stock, commit, 1", "bank, roll back, 0"})
-    void aParticipantsBranch_commitsOnlyIfTheCommittedRunHasCalledIt(String called, String says, int items)
-            throws Exception {
+    @CsvSource({
+        "stock, commit, 1, false",
+        "bank, roll back, 0, false",
+        "stock, commit, 1, true",
+        "bank, roll back, 0, true"
+    })
+    void aParticipantsBranch_commitsOnlyIfTheCommittedRunHasCalledIt(
+            String called, String says, int items, boolean byCommand) throws Exception {
         String url = database(Store.POSTGRESQL);
         try (Coordkit kit = shop.with("two-phase", Store.H2.create())
                 .set("two-phase.lease", "PT2M")
@@ -197,6 +201,10 @@ class StuckPreparedBranchesTest {
             shop.set("two-phase.databases.stock.jdbc-url", url);
             assertThat(inDoubt("log says")).containsExactly(says);
             assertThat(inDoubt("what to do").get(0)).contains("its participant runs", "start them");
+            if (byCommand) {
+                shop.follow(inDoubt("what to do").get(0));
+                assertThat(inDoubt("gid")).isEmpty();
+            }
             try (XaParticipant<String> stock =
                     participant(url).asks("default", kit.twoPhase().inquiries()).open()) {
                 await(
