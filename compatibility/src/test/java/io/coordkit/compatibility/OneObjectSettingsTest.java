@@ -57,6 +57,18 @@ class OneObjectSettingsTest {
         }
     }
 
+    @Test
+    void theOlderKeyOfTheLog_alsoReplacesTheDefault() {
+        try (Bookshop other = new Bookshop(Database.H2);
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .set("coordkit.tcc.jdbc-url", other.pool.getJdbcUrl())
+                        .open()) {
+            assertThat(kit.tcc().unfinished(1)).isEmpty();
+            assertThat(other.tablesOfCoordkit()).contains("coordkit_txn_log");
+            assertThat(shop.tablesOfCoordkit()).isEmpty();
+        }
+    }
+
     private long nextId(String... store) {
         CoordkitSetup setup = Coordkit.on(shop.pool);
         Stream.of(store).forEach(uri -> setup.set("coordkit.ids." + name + ".store", uri));
