@@ -64,7 +64,7 @@ final class Released {
         return classPath(release, "samples"::equals);
     }
 
-    private static String classPath(String release, Predicate<String> replaced) {
+    static String classPath(String release, Predicate<String> replaced) {
         return entries()
                 .map(entry -> replaced.test(module(entry)) && Files.exists(jar(release, entry))
                         ? jar(release, entry).toString()
