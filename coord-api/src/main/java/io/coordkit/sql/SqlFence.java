@@ -49,6 +49,7 @@ public final class SqlFence {
     private final int era;
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean checked;
+    private volatile boolean isOnGalera;
 
     /**
      * @param table the table to protect, a plain SQL identifier, which may follow that of a schema and a dot
@@ -103,6 +104,7 @@ public final class SqlFence {
         Statements sql = Statements.on(connection);
         if (!checked) {
             requireColumns(sql);
+            isOnGalera = sql.dialect().traits(sql).isGalera();
             checked = true;
         }
         if (connection.getAutoCommit() && !warned.getAndSet(true)) {
@@ -112,13 +114,22 @@ public final class SqlFence {
                     table);
         }
         long token = hold.token();
-        int updated;
-        try (PreparedStatement update = connection.prepareStatement(raise)) {
-            bind(update, List.of(era, token, era, era, token), key, sql.dialect());
-            updated = update.executeUpdate();
+        // Other nodes of Galera see only the locks of changed rows, and the row may have this token already.
+        long first = isOnGalera && !connection.getAutoCommit() ? token + 1 : token;
+        int updated = store(sql, key, first, token);
+        if (first != token && updated > 0) {
+            updated = store(sql, key, token, first);
         }
         // With useAffectedRows=true, MySQL's driver does not count a row whose fence already had this token.
         return updated == 1 || (updated == 0 && isRaisedTo(sql, key, token));
+    }
+
+    /** Stores a token in the row, unless the row has one above the limit. */
+    private int store(Statements sql, List<String> key, long token, long limit) throws SQLException {
+        try (PreparedStatement update = sql.connection().prepareStatement(raise)) {
+            bind(update, List.of(era, token, era, era, limit), key, sql.dialect());
+            return update.executeUpdate();
+        }
     }
 
     private boolean isRaisedTo(Statements sql, List<String> key, long token) throws SQLException {

@@ -76,6 +76,9 @@ public interface Dialect {
      */
     void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException;
 
+    /** Reads how this server, with the settings of this connection, differs from an ordinary one. */
+    ServerTraits traits(Statements sql) throws SQLException;
+
     /** The largest value that a statement can write. */
     SizeLimit largestValue(Statements sql) throws SQLException;
 
@@ -267,6 +270,15 @@ public interface Dialect {
 
     /** The definition of a table whose only column numbers its rows, as it follows the table's name. */
     String numberedRows(String column);
+
+    /** Adds a row to such a table, and returns its number. Empty if the insert shows that the table has a greater one. */
+    Optional<Long> insertNumbered(Statements sql, Table table, String column) throws SQLException;
+
+    /**
+     * Reads the counter that numbers a column, and writes nothing. Empty if there is none, or if the database itself keeps
+     * it ascending and ahead of all rows.
+     */
+    Optional<Sequence> sequence(Statements sql, Table table, String column) throws SQLException;
 
     /** The statements that make these changes, for messages. The three methods below return such changes. */
     String alterTable(String table, List<String> changes);

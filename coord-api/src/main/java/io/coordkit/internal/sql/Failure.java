@@ -28,6 +28,8 @@ public enum Failure {
     BAD_URL,
     /** The statement does not fit the tables. */
     BAD_STATEMENT,
+    /** The wall filter of the pool Druid has refused the statement, and the database has not seen it. */
+    FILTERED,
     OTHER;
 
     /** Returns the meaning of the first {@link SQLException} among the failure and its causes. */
@@ -44,6 +46,9 @@ public enum Failure {
         String state = String.valueOf(failure.getSQLState());
         if (String.valueOf(failure.getMessage()).startsWith("No suitable driver")) {
             return NO_DRIVER;
+        }
+        if (String.valueOf(failure.getMessage()).startsWith("sql injection violation")) {
+            return FILTERED;
         }
         return switch (state) {
             case "40001" -> CONFLICT;
@@ -75,7 +80,11 @@ public enum Failure {
     /** Returns the database's own message, without passwords and without the text that libraries add. */
     public static String reason(Throwable failure) {
         String message = cause(failure).map(Throwable::getMessage).orElse(failure.getMessage());
-        return Secrets.hide(String.valueOf(message)).strip();
+        String reason = Secrets.hide(String.valueOf(message)).strip();
+        // The filter quotes the whole statement, which may be the script of a table.
+        return of(failure) == FILTERED
+                ? "the filter 'wall' of the Druid pool has refused a statement: " + reason.replaceFirst("(?s)\\R.*", "")
+                : reason;
     }
 
     /** Whether another transaction was in the way, so that this one can run again. */
@@ -102,6 +111,10 @@ public enum Failure {
             case NO_RIGHT -> Optional.of("Grant the account this right");
             case BAD_URL -> Optional.of("Correct the URL");
             case BAD_STATEMENT -> Optional.of("Correct the table or the account");
+            case FILTERED ->
+                Optional.of(
+                        "Remove wall from the pool's filters, or set the filter's throwException to false. Locks and"
+                                + " ids can also use a pool of their own");
             case CONFLICT, LOCK_TIMEOUT, DUPLICATE_KEY, LOST_CONNECTION, TOO_LARGE, UNSTORABLE_TEXT, OTHER ->
                 Optional.empty();
         };

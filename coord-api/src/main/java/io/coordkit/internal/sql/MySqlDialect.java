@@ -38,6 +38,11 @@ enum MySqlDialect implements Dialect {
 
     private static final String FLUSH = "innodb_flush_log_at_trx_commit";
     private static final String PACKET = "max_allowed_packet";
+    private static final String SAFE_UPDATES = "sql_safe_updates";
+    private static final String SYNC_WAIT = "wsrep_sync_wait";
+    /** The bits for queries, for updates and deletions, and for inserts. */
+    private static final int SYNC_ALL = 7;
+
     private static final String OF_TABLE = " WHERE table_schema = ? AND table_name IN (?, ?)";
     private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final int LOCK_TABLE_FULL = 1206;
@@ -102,11 +107,14 @@ enum MySqlDialect implements Dialect {
 
     /** Settings that this version of the server does not have are missing. */
     static Map<String, String> durabilitySettings(Statements sql) throws SQLException {
+        return variables(sql, "GLOBAL", "log_bin", "sync_binlog", "binlog_storage_engine", FLUSH);
+    }
+
+    private static Map<String, String> variables(Statements sql, String scope, String... names) throws SQLException {
         Map<String, String> settings = new TreeMap<>();
         sql.list(
                         row -> Map.entry(row.getString(1), String.valueOf(row.getString(2))),
-                        "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'sync_binlog',"
-                                + " 'binlog_storage_engine', '" + FLUSH + "')")
+                        "SHOW " + scope + " VARIABLES WHERE Variable_name IN ('" + String.join("', '", names) + "')")
                 .forEach(each -> settings.put(each.getKey().toLowerCase(Locale.ROOT), each.getValue()));
         return settings;
     }
@@ -126,6 +134,22 @@ enum MySqlDialect implements Dialect {
                                 : "")
                 .filter(statement -> !statement.isEmpty())
                 .collect(Collectors.joining("; "));
+    }
+
+    /**
+     * A node of Galera applies the commits of other nodes a moment later. Until then, a release would not find its lock,
+     * and a query would miss a decision. {@code sql_safe_updates} refuses writes by their plans, even some by key.
+     */
+    @Override
+    public ServerTraits traits(Statements sql) throws SQLException {
+        Map<String, String> settings = variables(sql, "SESSION", "wsrep_on", "wsrep_provider", SYNC_WAIT, SAFE_UPDATES);
+        boolean isGalera =
+                "ON".equalsIgnoreCase(settings.get("wsrep_on")) && !"none".equals(settings.get("wsrep_provider"));
+        boolean lags = isGalera && (Long.parseLong(settings.getOrDefault(SYNC_WAIT, "0")) & SYNC_ALL) != SYNC_ALL;
+        return new ServerTraits(
+                isGalera,
+                lags ? session(SYNC_WAIT, SYNC_ALL) : Setting.NONE,
+                "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : Setting.NONE);
     }
 
     @Override
@@ -249,12 +273,12 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public Setting limitLockWait(Duration limit) {
-        return session("innodb_lock_wait_timeout", limit);
+        return session("innodb_lock_wait_timeout", limit.toSeconds());
     }
 
     @Override
     public Setting limitSilence(Duration limit) {
-        return session("wait_timeout", limit);
+        return session("wait_timeout", limit.toSeconds());
     }
 
     /** Roles cannot be changed for one transaction. */
@@ -263,10 +287,10 @@ enum MySqlDialect implements Dialect {
         return Setting.NONE;
     }
 
-    private static Setting session(String name, Duration value) {
+    private static Setting session(String name, long value) {
         String earlier = "@coordkit_" + name;
         return new Setting(
-                "SET " + earlier + " = @@SESSION." + name + ", SESSION " + name + " = " + value.toSeconds(),
+                "SET " + earlier + " = @@SESSION." + name + ", SESSION " + name + " = " + value,
                 "SET SESSION " + name + " = " + earlier);
     }
 
@@ -454,9 +478,10 @@ enum MySqlDialect implements Dialect {
         return false;
     }
 
+    /** Galera reports a conflict with another node as a deadlock. */
     @Override
     public boolean isRefusedCommit(SQLException failure) {
-        return false;
+        return failure.getErrorCode() == DEADLOCK;
     }
 
     @Override
@@ -529,6 +554,18 @@ enum MySqlDialect implements Dialect {
         return "(" + column + " BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY) ENGINE = InnoDB";
     }
 
+    /** With the SQL mode {@code NO_AUTO_VALUE_ON_ZERO}, {@code DEFAULT} would store 0. */
+    @Override
+    public Optional<Long> insertNumbered(Statements sql, Table table, String column) throws SQLException {
+        return sql.updateReturning(column, "INSERT INTO " + table + " (" + column + ") VALUES (NULL)");
+    }
+
+    /** Each inserted or replicated row raises the counter, and {@code ALTER TABLE} cannot set it below a row. */
+    @Override
+    public Optional<Sequence> sequence(Statements sql, Table table, String column) {
+        return Optional.empty();
+    }
+
     @Override
     public String alterTable(String table, List<String> changes) {
         return "ALTER TABLE " + table + " " + String.join(", ", changes);
@@ -554,7 +591,7 @@ enum MySqlDialect implements Dialect {
         Duration limit = Duration.ofSeconds(1);
         // On MariaDB, a prepared branch without a connection holds only locks of InnoDB, which have their own limit.
         sql.with(
-                session("lock_wait_timeout", limit),
+                session("lock_wait_timeout", limit.toSeconds()),
                 () -> sql.with(limitLockWait(limit), () -> sql.update(alter + ", ALGORITHM = INSTANT")));
     }
 }

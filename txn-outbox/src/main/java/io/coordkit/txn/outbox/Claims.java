@@ -42,7 +42,7 @@ final class Claims {
     /** Returns messages in the order of keys and numbers. The first message of each key is its oldest one. */
     List<Stored> page(String destination, Key from, int limit) {
         String query = "SELECT seq, id, message_key, failures, due_ms, traceparent, created_ms, " + sql.now
-                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN body END,"
+                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN " + sql.body + " END,"
                 + " claim, CASE WHEN due_ms <= " + sql.now + " THEN last_error END FROM "
                 + sql.byKey()
                 + " WHERE destination = ? AND message_key >= ? ORDER BY destination, message_key, seq LIMIT " + limit;
@@ -87,7 +87,7 @@ final class Claims {
 
     /** Returns the body of a message. Empty if the claim is lost. */
     Optional<byte[]> body(long claim, long number) {
-        String query = "SELECT body FROM " + sql.byNumber() + " WHERE seq = ? AND claim = ?";
+        String query = "SELECT " + sql.body + " FROM " + sql.byNumber() + " WHERE seq = ? AND claim = ?";
         return call(session -> session.first(row -> row.getBytes(1), query, number, claim));
     }
 

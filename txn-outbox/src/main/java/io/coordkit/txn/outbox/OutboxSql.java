@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Order.</b> A writer first locks the row of its key, and then inserts the message. The database numbers the
  * message at that moment. The next writer of the key gets the lock only after the commit, so its number is greater. Each
  * query therefore sees the messages of a key in the order of their commits, and without gaps. The row of the key holds
- * no state, so it can be deleted whenever it is not locked.
+ * no state, so it can be deleted whenever it is not locked. On Galera, the lock holds only on one node. So each writer
+ * changes the row there, and the cluster rolls back one of two overlapping writers on different nodes.
  *
  * <p><b>Plans.</b> The table is empty in one minute and has a million rows in the next, so its statistics mislead.
  * The statements of deliveries force their index. Thread-safe.
@@ -26,17 +27,21 @@ abstract class OutboxSql {
     final Table keys;
     final String now;
 
+    /** The name of the column with the message's bytes. */
+    final String body;
+
     /** The insert of a message, without the word {@code VALUES} and the values. */
     final String into;
 
     final String values;
 
-    private OutboxSql(OutboxTables tables) {
+    private OutboxSql(OutboxTables tables, String body) {
+        this.body = body;
         messages = tables.messages();
         keys = tables.keys();
         now = tables.dialect().nowMillis();
-        into = "INSERT INTO " + messages
-                + " (id, destination, message_key, traceparent, body_size, body, failures, due_ms, created_ms) ";
+        into = "INSERT INTO " + messages + " (id, destination, message_key, traceparent, body_size, " + body
+                + ", failures, due_ms, created_ms) ";
         values = "?, ?, ?, ?, ?, ?, 0, 0, " + now;
     }
 
@@ -62,6 +67,13 @@ abstract class OutboxSql {
 
     final void insert(Statements sql, List<@Nullable Object> row) throws SQLException {
         sql.update(into + "VALUES (" + values + ")", row);
+    }
+
+    /** Inserts a message without a destination, and returns its number. The caller must roll it back. */
+    final long insertEmpty(Statements sql) throws SQLException {
+        byte[] none = {};
+        return sql.updateReturning("seq", into + "VALUES (" + values + ")", "", "", none, null, 0, none)
+                .orElseThrow();
     }
 
     abstract void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException;
@@ -110,7 +122,7 @@ abstract class OutboxSql {
         private final String lockAndInsert;
 
         PostgreSql(OutboxTables tables) {
-            super(tables);
+            super(tables, "body");
             // WHERE false locks an existing row without a new version of it. So it leaves no dead row, and causes no
             // serialization failure. The count makes the insert wait for the lock.
             lockAndInsert = "WITH locked AS (INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"
@@ -141,18 +153,23 @@ abstract class OutboxSql {
 
     /** Without its index, a write would lock the rows of open transactions, and wait for them. */
     private static final class MySql extends OutboxSql {
+        private final String lockKey;
+
         MySql(OutboxTables tables) {
-            super(tables);
+            super(tables, "`body`"); // a reserved word with MariaDB's sql_mode ORACLE
+            // Unless Galera needs it, the row changes only every 5 s. Each change costs a write, and with MariaDB's
+            // snapshot isolation it fails the key's other open transactions. Without any change, the purge would wait
+            // for the keys that are in use.
+            String used = tables.isOnGalera()
+                    ? now + " + (used_ms = " + now + ")"
+                    : "GREATEST(used_ms, " + now + " DIV 5000 * 5000)";
+            lockKey = "INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"
+                    + " ON DUPLICATE KEY UPDATE used_ms = " + used;
         }
 
         @Override
         void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException {
-            // The row changes only every 5 s. Each change costs a write, and with MariaDB's snapshot isolation it fails
-            // the key's other open transactions. Without any change, the purge would wait for the keys that are in use.
-            sql.update(
-                    "INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"
-                            + " ON DUPLICATE KEY UPDATE used_ms = GREATEST(used_ms, " + now + " DIV 5000 * 5000)",
-                    lock);
+            sql.update(lockKey, lock);
             insert(sql, row);
         }
 
@@ -176,7 +193,7 @@ abstract class OutboxSql {
         private static final int MOST_ROUNDS = 10;
 
         H2(OutboxTables tables) {
-            super(tables);
+            super(tables, "body");
         }
 
         @Override

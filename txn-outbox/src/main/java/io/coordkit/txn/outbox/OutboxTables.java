@@ -7,12 +7,13 @@ import io.coordkit.internal.sql.Tables;
 import java.sql.SQLException;
 
 /** The tables of an outbox and its inboxes. */
-record OutboxTables(Dialect dialect, Table messages, Table keys, Table skipped, Table inbox) {
+record OutboxTables(Dialect dialect, boolean isOnGalera, Table messages, Table keys, Table skipped, Table inbox) {
 
     /** Creates the tables that do not exist, and checks all. For a tool, it only finds them. */
     static OutboxTables ensure(Statements sql, Tables tables) throws SQLException {
         return new OutboxTables(
                 sql.dialect(),
+                sql.dialect().traits(sql).isGalera(),
                 tables.ensure(sql, "coordkit_outbox", OutboxTables.class),
                 tables.ensure(sql, "coordkit_outbox_key", OutboxTables.class),
                 tables.ensure(sql, "coordkit_outbox_skipped", OutboxTables.class),

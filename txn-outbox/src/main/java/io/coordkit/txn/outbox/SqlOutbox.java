@@ -164,7 +164,11 @@ public final class SqlOutbox {
 
         Outbox open(Framework framework, Runnable afterClose) {
             SqlClient client = new SqlClient(source, DATABASE);
-            OutboxTables tables = client.start(schema, OutboxTables::ensure);
+            OutboxTables tables = client.start(schema, (session, found) -> {
+                OutboxTables ensured = OutboxTables.ensure(session, found);
+                MessageSequence.require(session, ensured);
+                return ensured;
+            });
             Lane lane = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
             Optional<ShareLimit> chosen = concurrency;
             SenderParts parts = new SenderParts(

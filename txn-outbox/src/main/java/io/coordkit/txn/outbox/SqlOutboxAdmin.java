@@ -151,8 +151,8 @@ final class SqlOutboxAdmin implements OutboxAdmin {
     @Override
     public boolean skip(String id, int seenFailures, String who, String why) {
         List<byte[]> note = List.of(note("who", who), note("why", why));
-        String copy = "INSERT INTO " + skipped + " (" + COMMON + ", body, skipped_ms, who, why) SELECT " + COMMON
-                + ", body, " + sql.now + ", ?, ? FROM " + sql.byNumber() + " WHERE seq = ?";
+        String copy = "INSERT INTO " + skipped + " (" + COMMON + ", " + sql.body + ", skipped_ms, who, why) SELECT "
+                + COMMON + ", " + sql.body + ", " + sql.now + ", ?, ? FROM " + sql.byNumber() + " WHERE seq = ?";
         boolean isSkipped = change(
                 id,
                 (session, number) -> session.inTransaction(

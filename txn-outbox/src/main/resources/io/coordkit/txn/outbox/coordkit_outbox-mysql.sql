@@ -16,7 +16,7 @@ CREATE TABLE IF NOT EXISTS coordkit_outbox (
   due_ms      BIGINT NOT NULL,
   traceparent VARCHAR(55) CHARACTER SET ascii COLLATE ascii_bin,
   body_size   INT NOT NULL,
-  body        MEDIUMBLOB NOT NULL,
+  `body`      MEDIUMBLOB NOT NULL,
   PRIMARY KEY (seq),
   KEY ix_coordkit_outbox_order (destination, message_key, seq)
 ) ENGINE = InnoDB;

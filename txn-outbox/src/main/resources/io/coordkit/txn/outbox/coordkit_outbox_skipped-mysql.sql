@@ -12,6 +12,6 @@ CREATE TABLE IF NOT EXISTS coordkit_outbox_skipped (
   skipped_ms  BIGINT NOT NULL,
   who         VARBINARY(1200) NOT NULL,
   why         VARBINARY(1200) NOT NULL,
-  body        MEDIUMBLOB NOT NULL,
+  `body`      MEDIUMBLOB NOT NULL,
   PRIMARY KEY (id)
 ) ENGINE = InnoDB;

@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Setting;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ public final class AdoptedConnection extends LimitedStatements {
     private final Duration limitBefore;
     private final Overruns overruns;
     private Optional<Dialect.LateCancel> cancel = Optional.empty();
+    private Setting freshReads = Setting.NONE;
 
     /** A cancel must not reach a connection that is back in its pool. The code may have lost another one. */
     private boolean isLost;
@@ -34,12 +36,17 @@ public final class AdoptedConnection extends LimitedStatements {
         this.overruns = overruns;
     }
 
-    static AdoptedConnection of(Connection connection, Dialect dialect, Limits limits, Overruns overruns)
+    static AdoptedConnection of(
+            Connection connection, Dialect dialect, Setting freshReads, Limits limits, Overruns overruns)
             throws SQLException {
         AdoptedConnection adopted =
                 new AdoptedConnection(connection, dialect, limits, connection.getNetworkTimeout(), overruns);
         adopted.cancel = dialect.cancelAfterLoss(connection);
         adopted.waitForAnswers(adopted.answerLimit());
+        if (!freshReads.equals(Setting.NONE)) {
+            adopted.execute(freshReads.set());
+            adopted.freshReads = freshReads;
+        }
         overruns.watch(adopted);
         return adopted;
     }
@@ -78,8 +85,9 @@ public final class AdoptedConnection extends LimitedStatements {
         }
     }
 
-    /** Restores the connection's own limit. */
+    /** Restores the connection's own limit and settings. */
     public void restore() {
+        reset(freshReads);
         overruns.forget(this);
         try {
             waitForAnswers(limitBefore);

@@ -1,15 +1,18 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.ServerTraits;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 
 /**
  * Sets what Coordkit's statements need on a connection, which may come in any state, and restores it afterwards. The
  * isolation level and the schema stay as they are: statements are repeated after serialization failures, and name their
  * schema. Only READ UNCOMMITTED is raised for Coordkit's own statements. They would otherwise wait for the rows of open
- * transactions, or act on a decision that is rolled back. Not thread-safe.
+ * transactions, or act on a decision that is rolled back. An unusual server gets the settings of its
+ * {@link ServerTraits}. Not thread-safe.
  */
 final class ConnectionState {
     private final Connection connection;
@@ -20,6 +23,8 @@ final class ConnectionState {
     private boolean wasReadOnly;
     private boolean readsUncommitted;
     private boolean hidesUncommitted;
+    private ServerTraits traits = ServerTraits.ORDINARY;
+    private boolean allowsOwnWrites;
 
     ConnectionState(Borrowed borrowed, Limits limits) {
         this.connection = borrowed.connection();
@@ -49,8 +54,29 @@ final class ConnectionState {
         return readsUncommitted;
     }
 
-    /** No transaction may be open if this changes the level. */
-    void hideUncommitted(boolean hides) throws SQLException {
+    void adaptTo(ServerTraits server) throws SQLException {
+        traits = server;
+        execute(server.freshReads().set());
+    }
+
+    /** Switches between Coordkit's statements and the application's code. No transaction may be open at a change. */
+    void forOwnStatements(boolean areOwn) throws SQLException {
+        hideUncommitted(areOwn);
+        if (allowsOwnWrites != areOwn) {
+            execute(areOwn ? traits.ownWrites().set() : traits.ownWrites().reset());
+            allowsOwnWrites = areOwn;
+        }
+    }
+
+    private void execute(String sql) throws SQLException {
+        if (!sql.isEmpty()) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private void hideUncommitted(boolean hides) throws SQLException {
         if (readsUncommitted && hidesUncommitted != hides) {
             connection.setTransactionIsolation(
                     hides ? Connection.TRANSACTION_READ_COMMITTED : Connection.TRANSACTION_READ_UNCOMMITTED);
@@ -76,7 +102,8 @@ final class ConnectionState {
 
     void restore() throws SQLException {
         setAutoCommit(autoCommitBefore);
-        hideUncommitted(false);
+        forOwnStatements(false);
+        execute(traits.freshReads().reset());
         if (wasReadOnly) {
             connection.setReadOnly(true);
         }

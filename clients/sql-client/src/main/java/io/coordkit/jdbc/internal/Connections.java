@@ -2,6 +2,9 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.ServerTraits;
+import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -40,6 +43,7 @@ final class Connections {
     private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
     private final Overruns overruns = new Overruns(threads);
     private volatile @Nullable Dialect dialect;
+    private volatile @Nullable ServerTraits traits;
     private volatile Optional<KnownPool> pool = Optional.empty();
     private volatile boolean mayBeReadOnly;
 
@@ -88,7 +92,8 @@ final class Connections {
 
     /** Limits the statements on a connection that a framework has borrowed. */
     AdoptedConnection adopt(Connection connection, Limits limits) throws SQLException {
-        return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), limits, overruns);
+        Setting freshReads = Objects.requireNonNull(traits).freshReads();
+        return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), freshReads, limits, overruns);
     }
 
     private Session prepare(Borrowed borrowed, Limits limits) throws SQLException {
@@ -100,6 +105,7 @@ final class Connections {
             if (mayReadUncommitted && !state.checkIsolation(known) && isFirst) {
                 mayReadUncommitted = false;
             }
+            state.adaptTo(traits(borrowed, known));
             Session session = new Session(this, borrowed, state, known);
             overruns.watch(session);
             return session;
@@ -117,6 +123,15 @@ final class Connections {
         if (known == null) {
             known = Dialect.of(first.connection());
             dialect = known;
+        }
+        return known;
+    }
+
+    private ServerTraits traits(Borrowed first, Dialect ofServer) throws SQLException {
+        ServerTraits known = traits;
+        if (known == null) {
+            known = ofServer.traits(new Statements(first.connection(), ofServer));
+            traits = known;
         }
         return known;
     }

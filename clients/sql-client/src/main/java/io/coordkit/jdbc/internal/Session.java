@@ -120,7 +120,7 @@ public final class Session extends LimitedStatements implements AutoCloseable {
         if (health == Health.BROKEN) {
             throw new SQLException("The connection is lost", "08003");
         }
-        state.hideUncommitted(!runsUserCode);
+        state.forOwnStatements(!runsUserCode);
         state.setAutoCommit(!isInTransaction);
     }
 

@@ -123,8 +123,11 @@ final class CounterTable implements RangeTable {
     public Optional<IdRange> take(Session session, String tag, long wanted) throws SQLException {
         Optional<Row> row = find(session, tag);
         if (row.isEmpty()) {
-            insert(session, tag);
+            boolean isDuplicate = !insert(session, tag);
             row = find(session, tag);
+            if (isDuplicate && row.isEmpty() && read(session, tag).isEmpty()) {
+                Sequences.refuseNewTag(session, tag, table);
+            }
         }
         if (row.isEmpty()) {
             throw notStored(session, tag);
@@ -202,15 +205,17 @@ final class CounterTable implements RangeTable {
                 tag);
     }
 
-    /** Inserts the first row of a tag. Does nothing if another client has already inserted it. */
-    private void insert(Session session, String tag) throws SQLException {
+    /** Inserts the first row of a tag. Returns false for a duplicate key, as when another client was faster. */
+    private boolean insert(Session session, String tag) throws SQLException {
         Row fresh = numbering.fresh();
         try {
             session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, fresh.maxId(), fresh.step()));
+            return true;
         } catch (SQLException e) {
             if (!SqlErrors.isDuplicateKey(e)) {
                 throw e;
             }
+            return false;
         }
     }
 

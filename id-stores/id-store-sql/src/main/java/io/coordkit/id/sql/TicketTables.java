@@ -26,7 +26,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * again.
  */
 final class TicketTables implements RangeTable {
-    private static final int DELETE_EVERY = 100;
+    /** A prime, so that its multiples also occur if the server skips numbers, as by {@code auto_increment_increment}. */
+    private static final int DELETE_EVERY = 97;
+
+    private static final String TICKET = "ticket";
+    private static final String HARM = "Ids could repeat or descend";
     static final String TAGS = "id_ticket_tag";
 
     private final Tables tables;
@@ -75,8 +79,13 @@ final class TicketTables implements RangeTable {
             tickets = open(session, tag);
             known.put(tag, tickets);
         }
-        long ticket = session.updateReturning("ticket", "INSERT INTO " + tickets.table + " (ticket) VALUES (DEFAULT)")
-                .orElseThrow(() -> new SQLException("the insert returned no number"));
+        Optional<Long> drawn = draw(session, tickets.table);
+        if (drawn.isEmpty()) {
+            known.remove(tag);
+            Sequences.refuseAsBehind(session, tag, tickets.table, TICKET, HARM);
+            return Optional.empty(); // another node of a cluster has drawn the same number
+        }
+        long ticket = drawn.get();
         if (ticket > (Long.MAX_VALUE - 1) / tickets.step) {
             throw IdUnavailableException.lasting(
                     tag, "its ids are used up: " + ticket + " ranges of " + tickets.step + " ids have been allocated");
@@ -85,6 +94,18 @@ final class TicketTables implements RangeTable {
             deleteOlder(session, tickets, ticket);
         }
         return Optional.of(new IdRange((ticket - 1) * tickets.step + 1, ticket * tickets.step + 1));
+    }
+
+    /** Empty if the number is not new. The database may have moved to another server since the table was checked. */
+    private static Optional<Long> draw(Session session, Table table) throws SQLException {
+        try {
+            return session.dialect().insertNumbered(session, table, TICKET);
+        } catch (SQLException e) {
+            if (!SqlErrors.isDuplicateKey(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -100,6 +121,11 @@ final class TicketTables implements RangeTable {
             return Optional.empty();
         }
         Table table = tables.find(session, "id_ticket_" + row.id);
+        try {
+            Sequences.require(session, tag, table, TICKET, HARM);
+        } catch (IdUnavailableException e) {
+            return Optional.of(RangeCounter.failed("table " + table.shown(), e));
+        }
         long newest = session.one(found -> found.getLong(1), "SELECT MAX(ticket) FROM " + table);
         long all = (Long.MAX_VALUE - 1) / row.step;
         long used = Math.min(newest, all);
@@ -120,12 +146,17 @@ final class TicketTables implements RangeTable {
             }
             row = find(session, tag);
         }
+        if (row.isEmpty()) {
+            Sequences.refuseNewTag(session, tag, tags);
+        }
         Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
         try {
-            String definition = session.dialect().numberedRows("ticket");
-            return new Tickets(tables.create(session, "id_ticket_" + found.id, definition), found.step);
+            String definition = session.dialect().numberedRows(TICKET);
+            Table table = tables.create(session, "id_ticket_" + found.id, definition);
+            Sequences.require(session, tag, table, TICKET, HARM);
+            return new Tickets(table, found.step);
         } catch (ConfigurationException e) {
             if (Failure.of(e) == Failure.READ_ONLY) {
                 throw Failure.cause(e).orElseThrow(); // the call can run again on another connection

@@ -40,9 +40,13 @@ public final class XaFitness {
         return prepared;
     }
 
-    /** Refuses a driver that replaces sessions, and engines without XA. */
+    /** Refuses a driver that replaces sessions, a Galera cluster, and engines without XA. */
     public static void requireOfMySql(Statements sql, String resource) throws SQLException {
         DriverSession.requireLasting(sql.connection(), resource);
+        if (sql.dialect().traits(sql).isGalera()) {
+            throw new ConfigurationException("Database '" + resource + "' is on a Galera cluster, which does not"
+                    + " support XA. Use Try-Confirm-Cancel or a saga there, or move the database to a single server");
+        }
         List<String> engines = sql.list(
                 row -> row.getString(1),
                 "SELECT engine FROM information_schema.engines WHERE xa = 'YES' AND support <> 'NO'");

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Setting;
 import io.coordkit.internal.sql.Statements.Call;
 import io.coordkit.jdbc.internal.Overruns;
 import io.coordkit.sql.JdbcUrl;
@@ -23,6 +24,7 @@ public final class XaConnector {
     private final Duration answerLimit;
     private final Threads threads = Threads.ofOpener();
     private final Overruns overruns = new Overruns(threads);
+    private volatile Setting ownWrites = Setting.NONE;
 
     /**
      * Does not connect yet.
@@ -54,7 +56,7 @@ public final class XaConnector {
                 () -> {
                     try (XaSession session = XaSession.open(source, answerLimit, overruns)) {
                         check(session);
-                        return work.run(session);
+                        return work.run(forOwnStatements(session));
                     }
                 },
                 late -> {});
@@ -70,27 +72,41 @@ public final class XaConnector {
                     database);
         }
         session.dialect().requireDurable(session, JdbcUrl.place(url), log::warn);
+        ownWrites = session.dialect().traits(session).ownWrites();
     }
 
-    /** @throws SQLException if no connection can be opened within the limit */
+    /**
+     * Opens a connection that runs only Coordkit's own statements.
+     *
+     * @throws SQLException if no connection can be opened within the limit
+     */
     XaSession connect() throws SQLException {
-        return bounded(answerLimit, () -> XaSession.open(source, answerLimit, overruns), XaSession::close);
+        return bounded(answerLimit, () -> open(this::forOwnStatements), XaSession::close);
+    }
+
+    private XaSession forOwnStatements(XaSession session) throws SQLException {
+        if (!ownWrites.equals(Setting.NONE)) {
+            session.execute(ownWrites.set());
+        }
+        return session;
     }
 
     /** Opens a connection and sets it up, within this time and within the limit for one answer. */
     <C extends XaPool.Member> C connect(Duration timeLeft, Work<C> setUp) throws SQLException {
         return bounded(
                 timeLeft.compareTo(answerLimit) < 0 ? timeLeft : answerLimit,
-                () -> {
-                    XaSession session = XaSession.open(source, answerLimit, overruns);
-                    try {
-                        return setUp.run(session);
-                    } catch (SQLException | RuntimeException e) {
-                        session.close();
-                        throw e;
-                    }
-                },
+                () -> open(setUp),
                 late -> late.session().close());
+    }
+
+    private <T> T open(Work<T> setUp) throws SQLException {
+        XaSession session = XaSession.open(source, answerLimit, overruns);
+        try {
+            return setUp.run(session);
+        } catch (SQLException | RuntimeException e) {
+            session.close();
+            throw e;
+        }
     }
 
     private <T> T bounded(Duration limit, Call<T> call, Consumer<T> late) throws SQLException {
