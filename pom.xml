@@ -73,6 +73,7 @@
     <cosid.version>4.1.1</cosid.version>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.6</zookeeper.version>
+    <druid.version>1.2.27</druid.version>
     <embedded-redis.version>0.9.1</embedded-redis.version>
     <error-prone.version>2.42.0</error-prone.version>
     <fastcsv.version>4.4.0</fastcsv.version>

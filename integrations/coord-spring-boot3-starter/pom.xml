@@ -251,6 +251,18 @@
   </dependencies>
 
   <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <testExcludes>
+            <!-- These tests do not depend on the version of Spring Boot. -->
+            <testExclude>io/coordkit/servers/**</testExclude>
+          </testExcludes>
+        </configuration>
+      </plugin>
+    </plugins>
     <!-- The tests are the same for both starters. -->
     <testSourceDirectory>../coord-spring-boot-starter/src/test/java</testSourceDirectory>
   </build>
