@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * throws such a text or exception.
  *
  * <p>This class recognizes {@code //user:password@host}. It also recognizes settings whose name contains a word for
- * password, passphrase or secret, such as {@code ?password=...}, {@code ;PASSWORD=...} and {@code (password=...)}. If
- * the end of a secret is uncertain, the text after the secret is hidden too.
+ * password, passphrase or secret, such as {@code ?password=...}, {@code ;PASSWORD=...} and {@code (password=...)}. In
+ * the query of a URL, it also recognizes keys, tokens and signatures, such as {@code ?api_key=...}. If the end of a secret is uncertain, the text after the secret is hidden too.
  */
 public final class Secrets {
     private static final String HIDDEN = "***";
@@ -31,15 +31,22 @@ public final class Secrets {
     private static final Pattern SETTING = Pattern.compile(
             "(?i)((?:password|passwd|pwd|passphrase|secret)[\\w.-]*=)(?!\\*{3}[.,:)'\"]?(?:\\s|$))[^&;\\r\\n]+");
 
+    /** Outside a URL, words such as {@code key} and {@code token} name the keys of messages and fencing tokens. */
+    private static final Pattern PARAMETER =
+            Pattern.compile("(?i)([?&](?:[\\w.-]*(?:key|token|signature|credentials?|auth"
+                    + "|authorization|jwt)|sig|code|pass)=)(?!\\*{3}[.,:)'\"]?(?:\\s|$))[^&\\s\"]+");
+
     private Secrets() {}
 
     /** Returns the text with {@code ***} in place of its secrets. */
     public static String hide(String text) {
         boolean login = text.contains("//") && text.contains("@");
         String withoutLogin = login ? LOGIN.matcher(text).replaceAll("//" + HIDDEN + "@") : text;
-        return text.indexOf('=') < 0
-                ? withoutLogin
-                : SETTING.matcher(withoutLogin).replaceAll("$1" + HIDDEN);
+        if (text.indexOf('=') < 0) {
+            return withoutLogin;
+        }
+        String withoutSettings = SETTING.matcher(withoutLogin).replaceAll("$1" + HIDDEN);
+        return PARAMETER.matcher(withoutSettings).replaceAll("$1" + HIDDEN);
     }
 
     /**

@@ -30,6 +30,9 @@ class SecretsTest {
                     redis://:ge@heim@db:6379 is down | redis://***@db:6379 is down
                     at address=(host=db)(password=geheim) | at address=(host=db)(password=***
                     trustCertificateKeyStorePassword=geheim | trustCertificateKeyStorePassword=***
+                    https://a/b?api_key=geheim&x=1&access_token=geheim failed | https://a/b?api_key=***&x=1&access_token=*** failed
+                    https://a/b?sig=geheim&X-Amz-Signature=geheim&apiKey=geheim | https://a/b?sig=***&X-Amz-Signature=***&apiKey=***
+                    lock key=a, token=7, ?allowPublicKeyRetrieval=true | lock key=a, token=7, ?allowPublicKeyRetrieval=true
                     Access denied for user 'app'@'10.0.0.7' (using password: YES) | Access denied for user 'app'@'10.0.0.7' (using password: YES)
                     """)
     void secrets_areHidden_andNothingElse(String text, String hidden) {
