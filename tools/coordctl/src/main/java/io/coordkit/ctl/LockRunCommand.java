@@ -40,6 +40,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The command gets the fencing token in the variable COORDKIT_LOCK_TOKEN.",
+            "It gets stdin, stdout and stderr, but no other file descriptors.",
             "The exit code is that of the command. It is 4 if the lock is busy, and 1 if",
             "the lock is lost. For a job that cron starts on several machines:",
             "  coordctl lock run invoices --at-least 20s --skip-if-busy -- ./invoices.sh"

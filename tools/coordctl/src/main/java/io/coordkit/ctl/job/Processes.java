@@ -60,7 +60,7 @@ final class Processes implements AutoCloseable {
                 : OutputStream.nullOutputStream();
         try {
             ProcessBuilder builder = builder(setsid, words).inheritIO();
-            builder.environment().putAll(variables);
+            LostVariables.restore(builder.environment()).putAll(variables);
             return new Processes(builder.start(), guard, !setsid.isEmpty());
         } catch (IOException | RuntimeException e) {
             guard.close();
