@@ -19,8 +19,8 @@ public final class Inspection {
         return settings.withDefaults(Map.of(KEY, "true"));
     }
 
-    /** Whether the settings have the mark. */
+    /** Whether the settings have the mark, or are read for a {@link Rehearsal}. */
     public static boolean isOn(Settings settings) {
-        return settings.text(KEY).isPresent();
+        return Rehearsal.isOn() || settings.text(KEY).isPresent();
     }
 }

@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
@@ -71,6 +72,10 @@ public final class Locks {
             log.warn("The lock store does not answer ({}). It is tried again when a lock is requested", e.getMessage());
             backend = new LazyBackend(
                     client.flatMap(BackendNames::ofClient).orElseGet(() -> BackendNames.ofAddress(uri)), checked);
+        }
+        if (Rehearsal.isOn()) {
+            backend.close();
+            Rehearsal.end(settings);
         }
         return new StandardLockClient(backend, options, LockRuntime.standard(observer));
     }

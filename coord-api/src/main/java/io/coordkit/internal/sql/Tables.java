@@ -22,11 +22,17 @@ public final class Tables {
     private final Dialect dialect;
     private final List<String> schemas;
     private final boolean isChosen;
-    private final boolean isInspected;
+    private final IfMissing ifMissing;
     private final Set<String> found = new ConcurrentSkipListSet<>();
 
-    private Tables(Dialect dialect, List<String> schemas, boolean isChosen, boolean isInspected) {
-        this.isInspected = isInspected;
+    private enum IfMissing {
+        CREATE,
+        REFUSE,
+        ACCEPT
+    }
+
+    private Tables(Dialect dialect, List<String> schemas, boolean isChosen, IfMissing ifMissing) {
+        this.ifMissing = ifMissing;
         this.dialect = dialect;
         this.schemas = schemas;
         this.isChosen = isChosen;
@@ -47,7 +53,7 @@ public final class Tables {
             throw new ConfigurationException("The connection has no schema for Coordkit's tables. Create the schema,"
                     + " and name it in the setting schema, in the URL, or in the account's search_path");
         }
-        return new Tables(sql.dialect(), schemas, schema.isPresent(), false);
+        return new Tables(sql.dialect(), schemas, schema.isPresent(), IfMissing.CREATE);
     }
 
     /** Returns the name as the database stores it: as it is written, or else as SQL reads it without quotes. */
@@ -68,20 +74,27 @@ public final class Tables {
     /** Returns these tables without those in later schemas of the search path, except in the schema of this table. */
     public Tables firstOrBeside(Table table) {
         return new Tables(
-                dialect, Stream.of(schemas.get(0), table.schema()).distinct().toList(), isChosen, isInspected);
+                dialect, Stream.of(schemas.get(0), table.schema()).distinct().toList(), isChosen, ifMissing);
     }
 
     /**
      * Returns these tables for an operator's tool. {@link #ensure}, {@link #check} and {@link #create} then only require
      * that a table exists, so the account needs no right to write.
+     *
+     * @param mayBeMissing whether they do not even require that
      */
-    public Tables inspected() {
-        return new Tables(dialect, schemas, isChosen, true);
+    public Tables inspected(boolean mayBeMissing) {
+        return new Tables(dialect, schemas, isChosen, mayBeMissing ? IfMissing.ACCEPT : IfMissing.REFUSE);
     }
 
     /** Whether these tables come from {@link #inspected}. */
     public boolean isInspected() {
-        return isInspected;
+        return ifMissing != IfMissing.CREATE;
+    }
+
+    /** Whether the table is missing although it was asked for. Only {@link #inspected} tables accept that. */
+    public boolean lacks(Statements sql, Table table) throws SQLException {
+        return ifMissing == IfMissing.ACCEPT && !exists(sql, table);
     }
 
     /** Returns the table of that name, or the place where it would be created. */
@@ -124,7 +137,7 @@ public final class Tables {
      */
     public Table ensure(Statements sql, String name, Class<?> owner) throws SQLException {
         Table table = create(sql, name, owner);
-        if (isInspected) {
+        if (isInspected()) {
             return table;
         }
         CreateScript script = new CreateScript(dialect, name, owner);
@@ -151,7 +164,7 @@ public final class Tables {
 
     /** Checks the table as {@link #ensure} does, but a missing table is an error. */
     public Table check(Statements sql, String name, Class<?> owner) throws SQLException {
-        if (isInspected) {
+        if (isInspected()) {
             return create(sql, name, owner);
         }
         Table table = find(sql, name);
@@ -186,7 +199,10 @@ public final class Tables {
     }
 
     private void define(Statements sql, Table table, List<String> statements, String byHand) throws SQLException {
-        if (isInspected) {
+        if (ifMissing == IfMissing.ACCEPT) {
+            return;
+        }
+        if (ifMissing == IfMissing.REFUSE) {
             throw new ConfigurationException("Table " + table.schema() + "." + table.name() + " does not exist, or the"
                     + " account may not read it. Either the application has never run on this database, or it uses"
                     + " another schema. Check the URL, the account and the setting schema");

@@ -2,6 +2,7 @@ package io.coordkit.lock.memory;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -43,6 +44,9 @@ public final class MemoryLockProvider implements LockBackendProvider {
         Path eraFile = settings.text("era-file")
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .orElse(null);
+        if (Rehearsal.isOn()) {
+            return start(name, null).backend(); // the file counts real starts only
+        }
         Shared shared = STORES.computeIfAbsent(name, key -> new Shared(start(key, eraFile), eraFile));
         if (!Objects.equals(shared.eraFile(), eraFile)) {
             throw new ConfigurationException("Lock store memory:" + name + " is already open "

@@ -11,6 +11,7 @@ import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.internal.OpenedLater;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.observe.CoordObserver;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -43,6 +44,7 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
             RangeAllocator allocator = allocator(settings, digits);
             try {
                 Segments segments = Segments.over(allocator, options, observer);
+                Rehearsal.end(settings);
                 IdGenerator ids =
                         digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
                 return new OwningIds(ids, segments, allocator);

@@ -4,11 +4,13 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
+import io.coordkit.id.IdTags;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.internal.OpenedLater;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -58,6 +60,11 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
             SnowflakeOptions options = options(settings);
             WorkerLeaseSource source = source(tag, settings, options.layout());
             try {
+                if (Rehearsal.isOn()) {
+                    IdTags.require(tag);
+                    options.requireTime(Instant.now());
+                    Rehearsal.end(settings);
+                }
                 return SnowflakeIds.begin(tag, source, options, observer, source::close);
             } catch (RuntimeException e) {
                 source.close();

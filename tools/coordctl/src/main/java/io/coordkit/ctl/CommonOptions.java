@@ -16,6 +16,7 @@ final class CommonOptions {
 
     final List<Path> files = new ArrayList<>();
     final List<String> assignments = new ArrayList<>();
+    final List<String> ignored = new ArrayList<>();
 
     @Option(
             names = "--profile",
@@ -85,5 +86,16 @@ final class CommonOptions {
             description = "One setting, such as coordkit.tcc.home=orders. It wins over files and variables.")
     void addAssignment(String assignment) {
         assignments.add(assignment);
+    }
+
+    @Option(
+            names = "--ignore",
+            paramLabel = "NAME",
+            order = 103,
+            scope = ScopeType.INHERIT,
+            description =
+                    "A file, an import or a key that coordctl has refused, and that changes no store. Also: COORDCTL_IGNORE.")
+    void addIgnored(String name) {
+        ignored.add(name);
     }
 }

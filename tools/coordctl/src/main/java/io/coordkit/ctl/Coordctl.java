@@ -1,5 +1,6 @@
 package io.coordkit.ctl;
 
+import io.coordkit.ctl.job.LostVariables;
 import io.coordkit.ctl.settings.Durations;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -7,6 +8,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +36,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             MessageCommand.class,
             IdCommand.class,
             ConsoleCommand.class,
+            SettingsCommand.class,
             DoctorCommand.class,
             SchemaCommand.class,
             CompletionCommand.class,
@@ -41,7 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footer = {
             "",
             "Settings come from the application's own file, from --uri, or from variables",
-            "such as COORDKIT_LOCKS_URI and COORDKIT_TCC_PASSWORD.",
+            "such as COORDKIT_LOCKS_URI and COORDKIT_TCC_PASSWORD. See coordctl settings.",
             "",
             "If a transaction needs attention:",
             "  export COORDCTL_CONFIG=application.yml",
@@ -64,8 +67,9 @@ public final class Coordctl {
     private Coordctl() {}
 
     public static void main(String[] arguments) {
+        Map<String, String> variables = LostVariables.restore(new HashMap<>(System.getenv()));
         // System.out would hide that a write has failed.
-        System.exit(run(List.of(arguments), System.getenv(), new FileOutputStream(FileDescriptor.out), System.err));
+        System.exit(run(List.of(arguments), variables, new FileOutputStream(FileDescriptor.out), System.err));
     }
 
     /** Runs one command, and returns its exit code. */

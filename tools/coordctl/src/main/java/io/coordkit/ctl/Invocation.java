@@ -30,8 +30,8 @@ final class Invocation implements AutoCloseable {
     /** Returns the application's settings. The first call reads the files. No store is opened. */
     Application application() {
         if (application == null) {
-            application =
-                    Application.read(options.files, options.profiles, options.uri, options.assignments, variables);
+            application = Application.read(
+                    options.files, options.profiles, options.uri, options.assignments, options.ignored, variables);
         }
         return application;
     }

@@ -64,6 +64,40 @@ class ArchiveIT {
     }
 
     @Test
+    void lockRun_passesTheVariablesOn_andTakesSettingsFromJavasOptions() throws IOException {
+        Map<String, String> variables = Map.of(
+                "JAVA_HOME", System.getProperty("java.home"),
+                "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Dcoordkit.locks.uri=${shop.cache}",
+                "_JAVA_OPTIONS", "-Xms300m",
+                "shop.cache", Servers.shared().redis().uri(),
+                "script", "a.sql",
+                "target", "production",
+                "java", "8",
+                "DB-HOST", "two\nlines");
+        List<String> launcher = List.of("sh", folder.resolve("link").toString());
+        try (CtlProcess run = CtlProcess.start(launcher, folder, variables, "lock", "run", "variables", "--", "env")) {
+            String seen = "\n" + run.awaitEnd().expect(Exit.DONE).out();
+
+            variables.forEach((name, value) -> assertThat(seen).contains("\n" + name + "=" + value + "\n"));
+            assertThat(seen).doesNotContain("COORDCTL_LOST");
+        }
+    }
+
+    @Test
+    void log_isReadWithoutTheDriverOfAnotherDatabase() throws IOException {
+        TxnShop shop = new TxnShop().with("tcc", TxnShop.Store.POSTGRESQL.create());
+        shop.start().close();
+        String log = String.valueOf(shop.settings.get("coordkit.tcc.log"));
+        String stock = "--set=coordkit.two-phase.databases.stock.jdbc-url="
+                + Servers.shared().mariaDb().createDatabase("ctl_driver");
+        try (CtlProcess list = start(log, "txn", "ls", stock);
+                CtlProcess inDoubt = start(log, "in-doubt", stock)) {
+            list.awaitEnd().expect(Exit.DONE);
+            assertThat(inDoubt.awaitEnd().err()).contains("coordctl/lib");
+        }
+    }
+
+    @Test
     void console_servesItsPageUntilItIsStopped() throws Exception {
         TxnShop shop = new TxnShop().with("tcc", TxnShop.Store.POSTGRESQL.create());
         shop.start().close();

@@ -73,7 +73,7 @@ class DoctorCommandTest {
                 .has("problem", "values", "no known scheme")
                 .has("problem", "values", "coordkit.ids.a.store must be set")
                 .has("warning", "worker", "ids.b")
-                .has("warning", "values", "coordkit.tcc.pasword looks misspelt", "Write password")
+                .has("problem", "start", "Unknown setting coordkit.tcc.pasword")
                 .has("warning", "home")
                 .has("problem", "logs", "same name");
     }

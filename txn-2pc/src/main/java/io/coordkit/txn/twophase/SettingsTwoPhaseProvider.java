@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.Inspection;
 import io.coordkit.internal.Secrets;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.jdbc.internal.EmbeddedFiles;
@@ -44,7 +45,6 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         Deque<Runnable> opened = new ArrayDeque<>();
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder();
         try {
-            CoordinatorSettings.apply(builder, PREFIX, settings, observer, opened);
             settings.duration("scan-every").ifPresent(builder::scanEvery);
             settings.flag("one-phase").filter(wanted -> wanted).ifPresent(wanted -> builder.onePhase());
             Optional<String> schema = settings.text("schema");
@@ -59,6 +59,8 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 own.refuseUnread();
             }
             databases.refuseUnread();
+            CoordinatorSettings.apply(
+                    builder, PREFIX, settings, observer, opened); // last, because a rehearsal ends there
             return builder.open();
         } catch (IllegalArgumentException e) {
             CoordinatorSettings.closeAll(opened);
@@ -75,7 +77,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         Settings all = settings.below("databases");
         List<OutsideDatabases.Database> databases = new ArrayList<>();
         for (String name : all.names()) {
-            Settings own = all.below(name);
+            Settings own = Inspection.mark(all.below(name));
             databases.add(new OutsideDatabases.Database(
                     database(name, own, url -> EmbeddedFiles.existing(url, false)),
                     database(name, own, url -> EmbeddedFiles.existing(url, true)),
@@ -101,8 +103,16 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         if (client.isEmpty()) {
             String bounded = JdbcUrl.bounded(url, CONNECT_TIMEOUT, answerTimeout);
             Login login = Login.of(settings, "", url);
-            XADataSource checked = source(name, bounded, login);
-            return login.rotates() ? new FreshXaSource(() -> source(name, bounded, login)) : checked;
+            XADataSource fresh = new FreshXaSource(() -> source(name, bounded, login));
+            try {
+                XADataSource checked = source(name, bounded, login);
+                return login.rotates() ? fresh : checked;
+            } catch (ConfigurationException e) {
+                if (e.getCause() instanceof ClassNotFoundException && Inspection.isOn(settings)) {
+                    return fresh; // a tool needs the driver only when it asks this database
+                }
+                throw e;
+            }
         }
         if (client.get() instanceof XADataSource own) {
             return own;

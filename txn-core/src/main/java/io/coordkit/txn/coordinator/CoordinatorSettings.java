@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.Stores;
 import io.coordkit.jdbc.internal.Login;
@@ -108,15 +109,17 @@ public final class CoordinatorSettings {
             opened.push(pool::close);
             return sqlLog(pool, settings);
         }
-        TxnLog files = Stores.opening(prefix).open(uri, settings, "", () -> FileTxnLog.open(uri(uri, prefix + ".log")));
+        URI directory = uri(uri, prefix + ".log");
+        Rehearsal.end(settings);
+        TxnLog files = Stores.opening(prefix).open(uri, settings, "", () -> FileTxnLog.open(directory));
         opened.push(files::close);
         return files;
     }
 
     private static TxnLog sqlLog(DataSource source, Settings settings) {
-        return settings.text("schema")
-                .map(schema -> SqlTxnLog.using(source, schema))
-                .orElseGet(() -> SqlTxnLog.using(source));
+        Optional<String> schema = settings.text("schema");
+        Rehearsal.end(settings);
+        return schema.map(name -> SqlTxnLog.using(source, name)).orElseGet(() -> SqlTxnLog.using(source));
     }
 
     private static BranchEndpoint endpoint(String name, String address, Settings settings, Duration callTimeout) {

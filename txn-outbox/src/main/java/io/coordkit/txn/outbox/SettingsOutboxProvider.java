@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
@@ -58,6 +59,7 @@ public final class SettingsOutboxProvider implements OutboxProvider {
             settings.integer("concurrency").ifPresent(builder::concurrency);
             Map<String, Destination> destinations = destinations(settings, callTimeout, opened);
             settings.refuseUnread();
+            Rehearsal.end(settings);
             Outbox outbox = builder.open(Framework.of(settings), closeAll);
             try {
                 destinations.forEach(outbox::deliverTo);

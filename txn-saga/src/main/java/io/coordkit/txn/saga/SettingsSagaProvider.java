@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.internal.Framework;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
@@ -67,6 +68,7 @@ public final class SettingsSagaProvider implements SagaProvider {
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("coordkit.sagas: " + e.getMessage(), e);
             }
+            Rehearsal.end(settings);
             return builder.open(Framework.of(settings), () -> closeAll(opened));
         });
     }

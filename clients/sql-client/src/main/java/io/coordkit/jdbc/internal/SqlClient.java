@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.StartFailure;
@@ -76,10 +77,11 @@ public final class SqlClient {
 
     /** As {@link #start}, for an operator's tool. Creates nothing, and accepts every database that has the tables. */
     public <T> T inspect(Optional<String> schema, Start<T> start) {
+        boolean mayBeMissing = Rehearsal.isOn();
         try {
             return lane(Lane.Use.STATEMENTS, Limits.MINUTE)
                     .once(session ->
-                            start.run(session, Tables.of(session, schema).inspected()));
+                            start.run(session, Tables.of(session, schema).inspected(mayBeMissing)));
         } catch (SQLException e) {
             throw StartFailure.of(database, e);
         }

@@ -89,6 +89,9 @@ final class CounterTable implements RangeTable {
     }
 
     private CounterTable checked(Session session, Tables tables) throws SQLException {
+        if (tables.lacks(session, table)) {
+            return this;
+        }
         read(session, "");
         if (!tables.isInspected()) {
             session.execute(

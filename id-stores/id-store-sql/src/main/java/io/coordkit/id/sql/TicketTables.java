@@ -48,6 +48,9 @@ final class TicketTables implements RangeTable {
                     : tables.check(session, TAGS, TicketTables.class);
             // A table with the same number in another schema belongs to another list of tags.
             TicketTables opened = new TicketTables(tables.firstOrBeside(tags), tags, newStep);
+            if (tables.lacks(session, tags)) {
+                return opened;
+            }
             opened.find(session, ""); // fails without the right to read
             return opened;
         };

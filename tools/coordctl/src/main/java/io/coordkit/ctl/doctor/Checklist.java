@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /** Runs the checks of one store, and collects their findings. One thread checks, and another one may read. */
 final class Checklist {
     private static final String CONNECTION = "connection";
+    private static final String VALUES = "values";
 
     /** The messages of the start end with their remedy, which begins with one of these words. */
     private static final Pattern REMEDY = Pattern.compile("(?<!\\.\\.)[.;] (?=(?:[Aa]dd|Apply|Connect|Convert|Correct"
@@ -48,6 +49,15 @@ final class Checklist {
         return List.copyOf(findings);
     }
 
+    /** Whether this list is about a store of that part, and has found that the store cannot be opened. */
+    boolean isUnusableFor(String whole) {
+        return (part.equals(whole) || part.startsWith(whole + ".floor"))
+                && findings.stream()
+                        .anyMatch(each -> each.level() != Level.OK
+                                && (each.check().equals(CONNECTION)
+                                        || each.check().equals(VALUES)));
+    }
+
     /** The maximum wait for one answer. */
     Duration timeout() {
         return timeout;
@@ -59,7 +69,7 @@ final class Checklist {
 
     /** Runs the code that reads the settings of a part and checks them. */
     void read(Check all) {
-        attempt("values", all, reason -> split(Level.PROBLEM, reason));
+        attempt(VALUES, all, reason -> split(Level.PROBLEM, reason));
     }
 
     /** Runs the code that connects to the store and checks it. */

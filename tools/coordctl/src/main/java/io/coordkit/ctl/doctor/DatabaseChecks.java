@@ -15,6 +15,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a SQL database, in a session of the part's own account, because accounts can have settings of their own. */
@@ -60,10 +62,12 @@ final class DatabaseChecks {
     }
 
     /** H2 would create a missing database, and run the script of {@code INIT}. */
-    private static String harmless(String url) {
-        return url.startsWith("jdbc:h2:")
-                ? url.replaceAll("(?i);(INIT|IFEXISTS)=(\\\\.|[^;\\\\])*+", "") + ";IFEXISTS=TRUE"
-                : url;
+    static String harmless(String url) {
+        return Stream.of(url.split(Stores.BETWEEN_URLS, -1))
+                .map(one -> one.startsWith("jdbc:h2:")
+                        ? one.replaceAll("(?i);(INIT|IFEXISTS)=(\\\\.|[^;\\\\])*+", "") + ";IFEXISTS=TRUE"
+                        : one)
+                .collect(Collectors.joining(" "));
     }
 
     static Statements limited(Connection connection, Duration timeout) throws SQLException {

@@ -2,9 +2,8 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.settings.Application;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.Threads;
-import io.coordkit.sql.JdbcUrl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +22,8 @@ public final class Doctor {
     private static final int MOST_TIMEOUTS = 4;
 
     private static final String SETTINGS = "settings";
+    private static final String START = "start";
+    private static final String ACCEPTED = "The application's start accepts the settings";
 
     private final List<Checklist> lists = new ArrayList<>();
     private final Map<Thread, Checklist> running = new LinkedHashMap<>();
@@ -47,20 +48,31 @@ public final class Doctor {
                     + " --config, or the store with --uri");
         }
         Doctor doctor = new Doctor(timeout);
+        Map<String, Checklist.Check> starts = new LinkedHashMap<>();
         for (String part : stores.parts()) {
             Checklist list = doctor.list(part, SETTINGS);
             list.read(() -> {
-                application
-                        .misspelt(part)
-                        .forEach((key, meant) -> list.warn(
-                                "The setting " + key + " looks misspelt, and an unknown setting stops the start",
-                                "Write " + meant));
                 List<Store> found = stores.of(part);
                 found.forEach(store -> doctor.start(store, list));
                 new SettingsChecks(application, list).all(part, found);
+                if (!part.matches("participants|two-phase\\.databases\\..*")) {
+                    starts.put(part, StartChecks.of(application, part));
+                }
             });
         }
-        return doctor.findings();
+        doctor.list("all", SETTINGS).check(START, ACCEPTED, () -> StartChecks.others(application));
+        doctor.awaitAll();
+        starts.forEach(doctor::rehearse);
+        doctor.awaitAll();
+        return merged(doctor.lists);
+    }
+
+    /** The start would only repeat that a store is unusable, and would wait for it with its own time limits. */
+    private void rehearse(String part, Checklist.Check start) {
+        if (lists.stream().noneMatch(list -> list.isUnusableFor(part))) {
+            Checklist list = list(part, SETTINGS);
+            running.put(threads.start("coordctl-doctor", () -> list.check(START, ACCEPTED, start)), list);
+        }
     }
 
     private Checklist list(String part, String store) {
@@ -90,11 +102,11 @@ public final class Doctor {
     }
 
     private void start(Store store, String uri, Function<Checklist, Checklist.Check> checks) {
-        Checklist list = list(store.part(), place(uri));
+        Checklist list = list(store.part(), new StoreUse(store.part(), uri, "").address());
         running.put(threads.start("coordctl-doctor", () -> list.connect(checks.apply(list))), list);
     }
 
-    private List<Finding> findings() throws InterruptedException {
+    private void awaitAll() throws InterruptedException {
         Duration limit = timeout.multipliedBy(MOST_TIMEOUTS);
         long deadline = System.nanoTime() + limit.toNanos();
         try {
@@ -104,15 +116,10 @@ public final class Doctor {
                     each.getValue().unanswered("The checks did not end within " + limit.toSeconds() + " s");
                 }
             }
-            return merged(lists);
         } finally {
             running.keySet().forEach(Thread::interrupt);
+            running.clear();
         }
-    }
-
-    /** The address without account and parameters. */
-    private static String place(String uri) {
-        return JdbcUrl.place(Secrets.hide(uri).replace("//***@", "//"));
     }
 
     private static List<Finding> merged(List<Checklist> lists) {

@@ -40,7 +40,11 @@ public final class StoreList {
             for (String name : store.tables()) {
                 tables.find(sql, name);
             }
-            return StoreUse.ofTables(store.part(), connection.getMetaData().getURL(), tables.names());
+            // Another driver may stand in for MySQL's, and would report its own scheme.
+            String url = store.uri().startsWith("jdbc:mysql:")
+                    ? store.uri()
+                    : connection.getMetaData().getURL();
+            return StoreUse.ofTables(store.part(), url, tables.names());
         } catch (SQLException e) {
             return unknown(store, Failure.reason(e));
         } catch (CoordException e) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Finds the stores in the settings of an application. */
 final class Stores {
     /** As the ids read several databases: a parameter of a URL may contain blanks too. */
-    private static final String BETWEEN_URLS = "(?<!\\s)\\s++(?=jdbc:|-(\\s|$))";
+    static final String BETWEEN_URLS = "(?<!\\s)\\s++(?=jdbc:|-(\\s|$))";
 
     private final Application application;
 

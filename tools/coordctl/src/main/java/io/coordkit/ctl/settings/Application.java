@@ -36,23 +36,36 @@ public final class Application {
     private static final Pattern FOREIGN_ADDRESS =
             Pattern.compile("(?i)(postgres|mysql|mariadb).*|(?!(jdbc|file|memory|app):|[\\w+.-]+://).+");
 
+    private static final Pattern OF_PARTS =
+            Pattern.compile("coordkit\\.(locks|ids\\.[^.]+|tcc|two-phase|sagas|outbox)\\..*");
+
     private final Sources sources;
+    private final Set<String> ignored;
     private final Set<String> keys = new TreeSet<>();
+
+    /** The keys that the application refuses if it does not know them. */
+    private final Set<String> mustBeKnown = new TreeSet<>();
+
     private final @Nullable String uri;
 
     /** The keys to which {@link #uri} applies. */
     private final Set<String> keysOfUri = new TreeSet<>();
 
-    private Application(Sources sources, @Nullable String uri) {
+    private Application(Sources sources, Set<String> ignored, @Nullable String uri) {
         this.sources = sources;
+        this.ignored = ignored;
         this.uri = uri;
         List<String> variables = new ArrayList<>();
         for (Source source : sources.all()) {
-            for (String key : source.keys()) {
-                if (source.isEnvironment() && !key.contains(".")) {
-                    variables.add(key);
-                } else {
-                    keys.add(Keys.ofProperty(key, keys));
+            for (String written : source.keys("coordkit")) {
+                String key = Keys.ofProperty(written, keys);
+                if (source.isEnvironment() && !written.contains(".")) {
+                    variables.add(written);
+                } else if (!source.isShared() && key.startsWith("coordkit.")) {
+                    keys.add(key);
+                    mustBeKnown.add(key);
+                } else if (Keys.isKnown(key)) {
+                    keys.add(key);
                 }
             }
         }
@@ -79,6 +92,7 @@ public final class Application {
             @Nullable String profiles,
             @Nullable String uri,
             List<String> assignments,
+            List<String> ignoredByOption,
             Map<String, String> variables) {
         Map<String, String> assigned = new HashMap<>();
         for (String assignment : assignments) {
@@ -91,19 +105,21 @@ public final class Application {
         if (profiles != null) {
             assigned.put("spring.profiles.active", profiles);
         }
-        List<Path> named = Stream.of(
-                        variables.getOrDefault("COORDCTL_CONFIG", "").split(",", -1))
-                .filter(name -> !name.isBlank())
-                .map(name -> Path.of(name.strip()))
-                .toList();
-        Sources sources = ConfigFiles.load(
-                files.isEmpty() ? named : files, List.of(new Source(assigned, false), new Source(variables, true)));
+        List<Path> named = files.isEmpty()
+                ? Sources.elements(variables.getOrDefault("COORDCTL_CONFIG", ""))
+                        .map(Path::of)
+                        .toList()
+                : files;
+        Set<String> ignored = new TreeSet<>(ignoredByOption);
+        Sources.elements(variables.getOrDefault("COORDCTL_IGNORE", "")).forEach(ignored::add);
         String address = (uri == null ? variables.getOrDefault("COORDCTL_URI", "") : uri).strip();
+        boolean isAddressAlone = named.isEmpty() && !address.isEmpty();
+        Sources sources = ConfigFiles.load(named, Overrides.of(assigned, variables, ignored), ignored, !isAddressAlone);
         if (FOREIGN_ADDRESS.matcher(address).matches()) {
             throw new ConfigurationException("--uri or COORDCTL_URI must be written as in the settings, such as"
                     + " jdbc:postgresql://host/database, jdbc:mysql://host/database, redis://host or file:/directory");
         }
-        return new Application(sources, address.isEmpty() ? null : address);
+        return new Application(sources, ignored, address.isEmpty() ? null : address);
     }
 
     /**
@@ -137,7 +153,7 @@ public final class Application {
      * @throws ConfigurationException if a value of this part cannot be resolved
      */
     public Settings part(String part) {
-        Settings all = new Settings("", resolve("coordkit." + part + ".")).below("coordkit");
+        Settings all = new Settings("", values(part)).below("coordkit");
         Map<String, String> shared = new HashMap<>();
         all.text("schema").ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
         KeyPrefix.of(all, "")
@@ -163,7 +179,7 @@ public final class Application {
     public Settings onOwnDatabase(String part) {
         Map<String, String> database = new TreeMap<>();
         String start = "coordkit." + part + ".";
-        SpringClients.replace(sources, database, start + "jdbc-url", "app:database");
+        SpringClients.replace(sources, ignored, database, start + "jdbc-url", "app:database");
         return part(part)
                 .withDefaults(database.entrySet().stream()
                         .collect(Collectors.toMap(
@@ -175,17 +191,66 @@ public final class Application {
         return keysOfUri.contains(key) ? uri() : sources.get(key);
     }
 
-    /** Returns the keys directly below a part that resemble a known word, each with that word. */
-    public Map<String, String> misspelt(String part) {
-        Map<String, String> found = new TreeMap<>();
-        names(part).stream()
-                .map(name -> "coordkit." + part + "." + name)
-                .filter(keys::contains)
-                .forEach(key -> Keys.meantBy(key).ifPresent(meant -> found.put(key, meant)));
-        return found;
+    /** Returns the full keys of a part. */
+    public List<String> keys(String part) {
+        return keys.stream()
+                .filter(key -> key.startsWith("coordkit." + part + "."))
+                .toList();
     }
 
-    private Map<String, String> resolve(String start) {
+    /** Returns the settings for all parts, and the keys of no part that the starter does not know, without values. */
+    public Map<String, String> outsideParts() {
+        Map<String, String> others = new TreeMap<>();
+        mustBeKnown.stream()
+                .filter(OF_PARTS.asMatchPredicate()
+                        .or(Keys.OF_STARTER.asMatchPredicate())
+                        .negate())
+                .forEach(key -> others.put(key, ""));
+        others.putAll(values(""));
+        return others;
+    }
+
+    /** Returns Spring's active profiles. */
+    public List<String> profiles() {
+        return sources.profiles();
+    }
+
+    /** Returns the files and config trees that apply. The first one wins. */
+    public List<String> files() {
+        return sources.all().stream()
+                .dropWhile(source -> !source.isEnvironment())
+                .filter(source -> !source.isShared()
+                        && source.doubt() == null
+                        && !source.name().isEmpty())
+                .map(Source::name)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns Coordkit's settings, and those of Spring's clients that stand for an address such as {@code app:redis}. */
+    public List<SettingRow> rows() {
+        List<SettingRow> rows = new ArrayList<>();
+        keys.forEach(key -> row(key).ifPresent(rows::add));
+        rows.stream()
+                .flatMap(row -> SpringClients.followed(row.value()))
+                .distinct()
+                .toList()
+                .forEach(key -> row(key).ifPresent(rows::add));
+        return rows;
+    }
+
+    private Optional<SettingRow> row(String key) {
+        String origin = keysOfUri.contains(key) ? "--uri" : sources.origin(key);
+        try {
+            return property(key).map(value -> SettingRow.masked(key, value, origin));
+        } catch (ConfigurationException e) {
+            return Optional.of(new SettingRow(key, "(unknown)", origin));
+        }
+    }
+
+    /** As {@link #part}, by full keys and without defaults. */
+    public Map<String, String> values(String part) {
+        String start = "coordkit." + part + ".";
         Map<String, String> values = new TreeMap<>();
         for (String key : keys) {
             if (key.startsWith(start) || key.equals("coordkit.schema") || key.equals("coordkit.key-prefix")) {
@@ -196,7 +261,7 @@ public final class Application {
             if (Keys.ADDRESSES.contains(Keys.lastWord(key))
                     && BEAN.matcher(value).matches()
                     && !UNUSED.matcher(key).matches()) {
-                SpringClients.replace(sources, values, key, value);
+                SpringClients.replace(sources, ignored, values, key, value);
             }
         });
         return values;

@@ -1,152 +1,204 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
-import java.io.IOException;
-import java.nio.file.FileVisitOption;
-import java.nio.file.Files;
+import io.coordkit.ctl.settings.Locations.Place;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the documents that apply, as Spring Boot does. A first pass without profiles finds the active profiles. The
- * second pass adds their documents, and files such as {@code application-prod.yml}.
+ * Collects the documents that apply, in the order of Spring Boot. A first pass without profiles finds the active
+ * profiles. The second pass adds their documents, and files such as {@code application-prod.yml}.
+ * {@code SpringLoaderTest} compares the results with those of Spring Boot's own loader.
  */
 final class ConfigFiles {
-    private static final List<String> ENDINGS = List.of(".yaml", ".yml", ".properties");
-
-    /** Each file is read once, because it may be a pipe. */
-    private final Map<Path, List<Map<String, String>>> contents = new HashMap<>();
+    private static final String IMPORT = "spring.config.import";
+    private static final String LOCATION = "spring.config.location";
+    private static final String NAME = "spring.config.name";
 
     private final List<Source> overrides;
-    private final List<Source> documents = new ArrayList<>();
-    private final Set<Path> visited = new HashSet<>();
-    private final Set<String> unread = new LinkedHashSet<>();
+    private final Set<String> ignored;
+    private final Locations locations;
+    private final List<Node> roots = new ArrayList<>();
+    private final Set<Path> loaded = new HashSet<>();
     private final Set<String> profiles = new LinkedHashSet<>();
 
-    private ConfigFiles(List<Source> overrides) {
-        this.overrides = overrides;
+    /** A document, or a root without values. What it imports wins over it. In all lists of nodes, the first one wins. */
+    private static final class Node {
+        final Source source;
+        final List<Node> ofFirstPass = new ArrayList<>();
+        final List<Node> ofSecondPass = new ArrayList<>();
+        Supplier<List<Place>> imports = List::of;
+        boolean isOfProfile;
+
+        Node(Source source) {
+            this.source = source;
+        }
+
+        Stream<Node> all() {
+            return Stream.concat(
+                    Stream.concat(ofSecondPass.stream(), ofFirstPass.stream()).flatMap(Node::all), Stream.of(this));
+        }
     }
 
-    /** @param overrides the sources that win over all files */
-    static Sources load(List<Path> files, List<Source> overrides) {
-        ConfigFiles loader = new ConfigFiles(overrides);
-        files.forEach(loader::add);
-        loader.activate(loader.sources());
-        loader.documents.clear();
-        loader.visited.clear();
-        files.forEach(loader::add);
-        files.forEach(loader::addFilesOfProfiles);
-        for (String location : loader.unread) {
-            LoggerFactory.getLogger(ConfigFiles.class)
-                    .warn("The settings import '{}', which coordctl cannot read. Its values are missing", location);
+    private ConfigFiles(List<Path> files, List<Source> overrides, Set<String> ignored) {
+        this.overrides = overrides;
+        this.ignored = ignored;
+        List<String> names = sources().list(NAME);
+        this.locations = new Locations(files, names.isEmpty() ? List.of("application") : names, ignored);
+    }
+
+    /**
+     * Reads each file once, because it may be a pipe.
+     *
+     * @param overrides the sources that win over all files
+     * @param looksAround whether to notice the files that Spring Boot would find by itself
+     */
+    static Sources load(List<Path> files, List<Source> overrides, Set<String> ignored, boolean looksAround) {
+        ConfigFiles loader = new ConfigFiles(files, overrides, ignored);
+        Sources given = loader.sources();
+        loader.roots.add(root(() -> given.list(IMPORT).stream()
+                .flatMap(group -> loader.locations.find(group, null, loader.profiles).stream())
+                .toList()));
+        for (String key : List.of("spring.config.additional-location", LOCATION)) {
+            int first = loader.roots.size();
+            for (String group : given.list(key)) {
+                loader.roots.add(first, root(() -> loader.locations.find(group, null, loader.profiles)));
+            }
+        }
+        loader.roots.add(root(loader::named));
+        loader.roots.forEach(loader::addImports);
+        loader.profiles.addAll(Profiles.active(loader.sources()));
+        loader.roots.forEach(loader::addImports);
+        if (looksAround && given.get(LOCATION).isEmpty()) {
+            new NearbyFiles(loader.locations).find(loader.profiles).forEach(loader::addPossible);
+            Profiles.active(loader.sources()); // refuses if one of these files chooses other profiles
         }
         return loader.sources();
     }
 
+    private static Node root(Supplier<List<Place>> imports) {
+        Node root = new Node(Source.of("", Map.of()));
+        root.imports = imports;
+        return root;
+    }
+
+    private List<Place> named() {
+        List<Place> places = new ArrayList<>();
+        locations.named().forEach(file -> places.add(new Place(file, "", false)));
+        for (Path file : locations.named()) {
+            String stem = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
+            Locations beside = new Locations(List.of(), List.of(stem), ignored);
+            profiles.forEach(profile -> places.addAll(beside.inFolder(Locations.parent(file), "-" + profile)));
+        }
+        return places;
+    }
+
+    private void addPossible(NearbyFiles.Found file) {
+        String name = file.place().path().toString();
+        if (!ignored.contains(name)) {
+            Node root = new Node(Source.of("", Map.of())
+                    .possible(new Source.Doubt(name, "name it with --config too, and the file that wins last")));
+            root.imports = () -> List.of(file.place());
+            roots.add(file.isWeaker() ? roots.size() : 0, root);
+            addImports(root);
+        }
+    }
+
     private Sources sources() {
-        return new Sources(Stream.concat(overrides.stream(), documents.stream()).toList());
+        Stream<Source> documents =
+                roots.stream().flatMap(Node::all).filter(this::applies).map(node -> node.source);
+        return new Sources(Stream.concat(overrides.stream(), documents).toList(), List.copyOf(profiles));
     }
 
-    private void activate(Sources plain) {
-        List<String> named = new ArrayList<>(plain.list("spring.profiles.include"));
-        named.addAll(plain.list("spring.profiles.active"));
-        if (named.isEmpty()) {
-            named.addAll(plain.list("spring.profiles.default"));
-        }
-        (named.isEmpty() ? List.of("default") : named).forEach(profile -> activate(profile, plain));
-    }
-
-    private void activate(String profile, Sources plain) {
-        if (profile.startsWith("@")) {
-            throw new ConfigurationException(
-                    "The active profile is " + profile + ", which the build replaces. Name the profile with --profile");
-        }
-        if (profiles.add(profile)) {
-            plain.list("spring.profiles.group." + profile).forEach(member -> activate(member, plain));
-        }
-    }
-
-    private void add(Path file) {
-        if (!visited.add(file.toAbsolutePath().normalize())) {
+    private void addImports(Node node) {
+        if (!applies(node)) {
             return;
         }
-        for (Map<String, String> values : contents.computeIfAbsent(file, SettingFile::read)) {
-            Source document = new Source(values, false);
-            if (applies(new Sources(List.of(document)))) {
-                documents.add(0, document);
-                document.get("spring.config.import").stream()
-                        .map(text -> sources().resolve("spring.config.import", text))
-                        .flatMap(Sources::elements)
-                        .forEach(location -> addImport(file, location));
+        List.copyOf(node.ofFirstPass).forEach(this::addImports);
+        List<Node> added = profiles.isEmpty() ? node.ofFirstPass : node.ofSecondPass;
+        List<Place> places = node.imports.get();
+        for (int i = places.size() - 1; i >= 0; i--) {
+            if (loaded.add(places.get(i).path().toAbsolutePath().normalize())) {
+                added.addAll(read(places.get(i), node.source.doubt()));
             }
         }
+        List<Node> own = List.copyOf(added);
+        if (!profiles.isEmpty()) {
+            node.ofSecondPass.addAll(0, takeThoseOfProfiles(node.ofFirstPass));
+        }
+        own.forEach(this::addImports);
     }
 
-    private boolean applies(Sources document) {
-        String platform = sources().raw("KUBERNETES_SERVICE_HOST").isPresent() ? "kubernetes" : "none";
-        List<String> conditions = document.list("spring.config.activate.on-profile");
-        return document.get("spring.config.activate.on-cloud-platform")
-                        .map(platform::equalsIgnoreCase)
-                        .orElse(true)
-                && (conditions.isEmpty()
+    /** The profile's variant of an imported file wins over the profile's variant of the importing file. */
+    private static List<Node> takeThoseOfProfiles(List<Node> importers) {
+        List<Node> taken = new ArrayList<>();
+        for (Node importer : importers) {
+            taken.addAll(importer.ofSecondPass.stream()
+                    .filter(node -> node.isOfProfile)
+                    .toList());
+            importer.ofSecondPass.removeAll(taken);
+        }
+        taken.forEach(node -> node.isOfProfile = false);
+        return taken;
+    }
+
+    private List<Node> read(Place place, Source.@Nullable Doubt doubt) {
+        boolean isTree = place.format().equals(Locations.TREE);
+        List<Source> documents = isTree
+                ? ConfigTree.read(place.path(), ignored)
+                : SettingFile.read(place.path(), place.format()).stream()
+                        .map(values -> Source.of(place.path().toString(), values))
+                        .toList();
+        List<Node> nodes = new ArrayList<>();
+        for (Source document : documents) {
+            Node node = new Node(doubt == null ? document : document.possible(doubt));
+            node.isOfProfile = place.isOfProfile();
+            node.imports = () -> document.get(IMPORT).stream()
+                    .map(text -> sources().resolve(IMPORT, text))
+                    .flatMap(Sources::elements)
+                    .flatMap(group -> locations.find(group, isTree ? null : place.path(), profiles).stream())
+                    .toList();
+            nodes.add(0, node);
+        }
+        return nodes;
+    }
+
+    private boolean applies(Node node) {
+        List<String> conditions = node.source.get("spring.config.activate.on-profile").stream()
+                .flatMap(Sources::elements)
+                .toList();
+        return (conditions.isEmpty()
                         || (!profiles.isEmpty()
-                                && conditions.stream().anyMatch(each -> ProfileExpression.matches(each, profiles))));
+                                && conditions.stream().anyMatch(each -> ProfileExpression.matches(each, profiles))))
+                && node.source
+                        .get("spring.config.activate.on-cloud-platform")
+                        .map(this::isOn)
+                        .orElse(true);
     }
 
-    private void addFilesOfProfiles(Path file) {
-        String stem = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
-        for (String profile : profiles) {
-            ENDINGS.stream()
-                    .map(ending -> file.resolveSibling(stem + "-" + profile + ending))
-                    .filter(Files::isRegularFile)
-                    .forEach(this::add);
+    /** Kubernetes is the only platform that coordctl recognizes. */
+    private boolean isOn(String platform) {
+        String key = "spring.main.cloud-platform";
+        Optional<String> chosen = Stream.concat(
+                        overrides.stream(), roots.stream().flatMap(Node::all).map(node -> node.source))
+                .flatMap(source -> source.get(key).stream())
+                .findFirst();
+        Sources given = new Sources(overrides, List.of());
+        boolean isKubernetes = given.raw("KUBERNETES_SERVICE_HOST").isPresent();
+        if (chosen.isEmpty() && !isKubernetes && !platform.equalsIgnoreCase("kubernetes")) {
+            throw new ConfigurationException("Some settings apply only on the cloud platform '" + platform
+                    + "', which coordctl cannot recognize. Add --set " + key + "=" + platform
+                    + ", or another platform");
         }
-    }
-
-    private void addImport(Path importer, String location) {
-        String place = location.replaceFirst("^optional:", "");
-        boolean isTree = place.startsWith("configtree:");
-        String name =
-                place.replaceFirst("^(file:|configtree:|classpath:/?)", "").replaceFirst("\\[\\.\\w+]$", "");
-        if (name.matches("[a-z][a-z-]+:.*")) {
-            unread.add(location);
-            return;
-        }
-        Path path = isTree || place.startsWith("file:") ? Path.of(name) : importer.resolveSibling(name);
-        if (isTree && Files.isDirectory(path)) {
-            documents.add(0, tree(path));
-        } else if (Files.isRegularFile(path)) {
-            add(path);
-            addFilesOfProfiles(path);
-        } else if (place.equals(location)) {
-            unread.add(location);
-        }
-    }
-
-    /** Reads a folder with a file for each key, as Kubernetes mounts secrets. */
-    private static Source tree(Path folder) {
-        Map<String, String> values = new HashMap<>();
-        try (Stream<Path> files = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String key = folder.relativize(file).toString().replace('/', '.');
-                try {
-                    values.put(key, SettingFile.text(file).strip());
-                } catch (ConfigurationException e) { // such as a keystore
-                    LoggerFactory.getLogger(ConfigFiles.class).info("{}", e.getMessage());
-                }
-            }
-        } catch (IOException e) {
-            throw new ConfigurationException("The folder " + folder + " cannot be read: " + e, e);
-        }
-        values.keySet().removeIf(key -> key.startsWith(".."));
-        return new Source(values, false);
+        return Keys.uniform(platform).equals(Keys.uniform(chosen.orElse(isKubernetes ? "kubernetes" : "none")));
     }
 }

@@ -39,7 +39,21 @@ final class Keys {
     /** After these words comes a name that the application has chosen. */
     private static final Set<String> BEFORE_NAMES = words("ids databases participants destinations");
 
+    /** The settings that only the Spring starter reads. */
+    static final Pattern OF_STARTER =
+            Pattern.compile("coordkit\\.(enabled|locked-order|console\\.(enabled|read-only|role)"
+                    + "|http\\.(secret|other-secret|path|destinations)|participants\\.(threads|reservation-ttl|retention|schema"
+                    + "|logs\\.[^.]+\\.(url|secret|ca|certificate|key)))");
+
     private Keys() {}
+
+    /** Whether the key looks like one of Coordkit's. Only the start knows whether its part reads it. */
+    static boolean isKnown(String key) {
+        return KNOWN.containsValue(lastWord(key))
+                || OF_STARTER.matcher(key).matches()
+                || key.matches(
+                        "coordkit\\.[^.]+\\.((participants|destinations)\\..+|endpoints\\.(certificate|key|http-client))");
+    }
 
     private static Set<String> words(String text) {
         return Set.of(text.split(" ", -1));

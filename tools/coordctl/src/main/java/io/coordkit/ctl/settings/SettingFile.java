@@ -30,10 +30,17 @@ final class SettingFile {
 
     private SettingFile() {}
 
-    /** Returns the documents of a file, each with full keys. Without a known ending, the content decides the format. */
-    static List<Map<String, String>> read(Path file) {
+    /**
+     * Returns the documents of a file, each with full keys. Without a known ending, the content decides the format.
+     *
+     * @param ending counts in place of the file's own, unless it is empty
+     */
+    static List<Map<String, String>> read(Path file, String ending) {
         String text = text(file);
-        String name = file.toString().toLowerCase(Locale.ROOT);
+        String name = (file + ending).toLowerCase(Locale.ROOT);
+        if (name.endsWith(".xml")) {
+            throw new ConfigurationException("coordctl cannot read " + file + ". Convert it to properties or YAML");
+        }
         boolean isYaml = name.endsWith(".yml")
                 || name.endsWith(".yaml")
                 || (!name.endsWith(".properties") && NESTED_KEY.matcher(text).find());

@@ -4,15 +4,21 @@ import io.coordkit.ConfigurationException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Looks keys up, and replaces placeholders such as {@code ${NAME:default}}.
  *
- * @param all the first source that has a key wins
+ * @param all the first source that has a key wins. If the application may lack that source, a key with another value
+ *     than in the certain sources is refused
+ * @param profiles the active ones
  */
-record Sources(List<Source> all) {
+record Sources(List<Source> all, List<String> profiles) {
     private static final int MOST_REPLACEMENTS = 200;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([\\w.-]+)");
 
     /** Returns the value without placeholders; empty if it is missing or blank. */
     Optional<String> get(String key) {
@@ -29,7 +35,39 @@ record Sources(List<Source> all) {
     }
 
     Optional<String> raw(String key) {
-        return all.stream().flatMap(source -> source.get(key).stream()).findFirst();
+        return find(key, source -> source.get(key)).flatMap(source -> source.get(key));
+    }
+
+    private Optional<Source> find(String key, Function<Source, Optional<String>> value) {
+        List<Source> having =
+                all.stream().filter(source -> value.apply(source).isPresent()).toList();
+        Optional<Source> certain =
+                having.stream().filter(source -> source.doubt() == null).findFirst();
+        having.stream()
+                .takeWhile(source -> source.doubt() != null)
+                .filter(source -> !value.apply(source).equals(certain.flatMap(value)))
+                .forEach(source -> source.requireCertain(key));
+        return certain;
+    }
+
+    /** Returns the source of a key and those of its placeholders, for people. Empty if the key is not set. */
+    String origin(String key) {
+        return all.stream()
+                .flatMap(source -> source.get(key).stream().map(text -> source.name() + placeholders(text)))
+                .findFirst()
+                .orElse("");
+    }
+
+    private String placeholders(String text) {
+        return PLACEHOLDER
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .flatMap(name -> all.stream()
+                        .filter(source -> source.placeholder(name).isPresent())
+                        .limit(1)
+                        .map(source -> ", " + name + " from " + source.name()))
+                .collect(Collectors.joining());
     }
 
     /** @param key the key with this text, for messages */
@@ -62,8 +100,8 @@ record Sources(List<Source> all) {
         }
         int colon = outside(placeholder, 0, ':');
         String name = resolve(key, colon < 0 ? placeholder : placeholder.substring(0, colon), replaced);
-        String value = raw(name)
-                .or(() -> name.isEmpty() ? Optional.empty() : Optional.ofNullable(System.getProperty(name)))
+        String value = find(name, source -> source.placeholder(name))
+                .flatMap(source -> source.placeholder(name))
                 .or(() -> colon < 0 ? Optional.empty() : Optional.of(placeholder.substring(colon + 1)))
                 .orElseThrow(() -> new ConfigurationException(key + " needs ${" + name + "}, which is not set. Set"
                         + " the variable " + Keys.variable(name) + " as in the application's environment"));

@@ -7,21 +7,31 @@ import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Replaces an address such as {@code app:database} by the address and the account that Spring Boot gives to that client. */
+/**
+ * Replaces an address such as {@code app:database} by the address, the account and the schema that Spring Boot gives to
+ * that client. Refuses the client if it has a setting that is not among the {@link HarmlessKeys}.
+ */
 final class SpringClients {
     private static final String DATABASE = "spring.datasource.";
+    private static final String HIKARI = DATABASE + "hikari.";
+    private static final String CURRENT_SCHEMA = HIKARI + "data-source-properties.currentSchema";
     private static final String REDIS = "spring.data.redis.";
 
     private final Sources sources;
+    private final Set<String> ignored;
     private final Map<String, String> settings;
     private final String key;
 
     /** What stands before {@code user} and {@code password} in the keys of this store. */
     private final String start;
 
-    private SpringClients(Sources sources, Map<String, String> settings, String key) {
+    private SpringClients(Sources sources, Set<String> ignored, Map<String, String> settings, String key) {
         this.sources = sources;
+        this.ignored = ignored;
         this.settings = settings;
         this.key = key;
         String word = Keys.lastWord(key);
@@ -31,8 +41,9 @@ final class SpringClients {
     }
 
     /** Changes the settings. An account that they already have stays, so an operator can use another one. */
-    static void replace(Sources sources, Map<String, String> settings, String key, String address) {
-        SpringClients clients = new SpringClients(sources, settings, key);
+    static void replace(
+            Sources sources, Set<String> ignored, Map<String, String> settings, String key, String address) {
+        SpringClients clients = new SpringClients(sources, ignored, settings, key);
         settings.put(
                 key,
                 switch (address) {
@@ -42,18 +53,146 @@ final class SpringClients {
                 });
     }
 
+    /** Returns the keys from which such an address gets its store; none for other texts. */
+    static Stream<String> followed(String address) {
+        return switch (address) {
+            case "app:database", "app:dataSource" ->
+                Stream.concat(
+                        Stream.of(
+                                        "url username password hikari.jdbc-url hikari.username hikari.password hikari.schema hikari.catalog"
+                                                .split(" ", -1))
+                                .map(DATABASE::concat),
+                        Stream.of(CURRENT_SCHEMA));
+            case "app:redis", "app:redisConnectionFactory" ->
+                Stream.of(
+                                "url host port database username password ssl.enabled sentinel.master sentinel.nodes cluster.nodes"
+                                        .split(" ", -1))
+                        .map(REDIS::concat);
+            default -> Stream.empty();
+        };
+    }
+
     private String database(String address) {
-        String url = sources.get(DATABASE + "hikari.jdbc-url")
+        boolean isHikari = sources.get(DATABASE + "type")
+                .map(type -> type.endsWith(".HikariDataSource"))
+                .orElse(true);
+        boolean hasSchema = hasSchema();
+        refuseOthers(DATABASE, address, written -> {
+            String name = below(DATABASE, written);
+            return (!isHikari && name.startsWith("hikari"))
+                    || HarmlessKeys.OF_DATABASE.matcher(name).matches()
+                    || HarmlessKeys.OF_SESSIONS.matcher(name).matches();
+        });
+        String pool = isHikari ? HIKARI : DATABASE;
+        String url = sources.get(isHikari ? HIKARI + "jdbc-url" : DATABASE + "url")
                 .or(() -> sources.get(DATABASE + "url"))
                 .orElseThrow(() -> unknown(address, DATABASE + "url is not set"));
-        account(start, sources.raw(DATABASE + "hikari.username").isPresent() ? DATABASE + "hikari." : DATABASE);
-        if (sources.get("coordkit.schema").isEmpty()) {
-            sources.get(DATABASE + "hikari.schema").ifPresent(schema -> settings.putIfAbsent(start + "schema", schema));
+        account(start, pool);
+        account(start, DATABASE);
+        if (hasSchema) {
+            return url;
         }
+        unlisted(
+                        DATABASE,
+                        written -> !HarmlessKeys.OF_SESSIONS
+                                        .matcher(below(DATABASE, written))
+                                        .matches()
+                                || isCurrentSchema(written)
+                                || HarmlessKeys.STATEMENT
+                                        .matcher(sources.get(written).orElse(""))
+                                        .matches())
+                .ifPresent(written -> {
+                    throw unknownSchema(written);
+                });
+        return isHikari ? withSchemaOfHikari(url) : url;
+    }
+
+    /** With a schema of its own, Coordkit does not use that of the pool. */
+    private boolean hasSchema() {
+        String ofParent = start.replaceFirst("floor\\.$", "");
+        return Stream.of("coordkit.", start, ofParent)
+                .anyMatch(each -> sources.get(each + "schema").isPresent());
+    }
+
+    /** The driver knows only this spelling. */
+    private static boolean isCurrentSchema(String written) {
+        return Keys.uniform(written).equals(Keys.uniform(CURRENT_SCHEMA)) && written.matches(".*currentSchema]?");
+    }
+
+    private String withSchemaOfHikari(String url) {
+        // The drivers of MySQL and MariaDB call a database a catalog, unless the URL says otherwise.
+        String setting = HIKARI + (url.matches("jdbc:(mysql|mariadb):.*") ? "catalog" : "schema");
+        if (url.matches("(?i).*(databaseTerm|useCatalogTerm)=SCHEMA.*")) {
+            setting = HIKARI + "schema";
+        }
+        Optional<String> schema = sources.get(setting);
+        boolean isPostgreSql = url.startsWith("jdbc:postgresql:");
+        if (schema.isEmpty()) {
+            return sources.get(CURRENT_SCHEMA)
+                    .filter(path -> isPostgreSql && !url.matches(".*[?&]currentSchema=.*")) // the URL wins
+                    .map(path -> withSearchPath(url, path))
+                    .orElse(url);
+        }
+        if (start.equals("coordkit.two-phase.")
+                && settings.keySet().stream().anyMatch(each -> each.startsWith(start + "databases."))) {
+            // The databases would inherit the setting schema, but they do not use this pool.
+            if (!isPostgreSql) {
+                throw unknownSchema(setting);
+            }
+            return withSearchPath(url, '"' + schema.get().replace("\"", "\"\"") + '"');
+        }
+        settings.put(start + "schema", schema.get());
         return url;
     }
 
+    private static String withSearchPath(String url, String path) {
+        return url + (url.contains("?") ? "&" : "?") + "currentSchema=" + URLEncoder.encode(path, UTF_8);
+    }
+
+    private ConfigurationException unknownSchema(String written) {
+        return new ConfigurationException(written + " may change the schema of " + key + ", and coordctl cannot"
+                + " follow it. The application logs its tables after 'Store of'. Add --set " + start
+                + "schema=NAME with their schema");
+    }
+
+    private void refuseOthers(String client, String address, Predicate<String> isHarmless) {
+        unlisted(client, isHarmless).ifPresent(written -> {
+            throw new ConfigurationException(key + " is " + address + ", and coordctl cannot tell whether " + written
+                    + " changes that store. If it does not, add --ignore '" + written + "'. Otherwise set the"
+                    + " variable " + Keys.variable(key) + " to the address that the application logs after 'Store of'");
+        });
+    }
+
+    /** Returns a key of a client, as it is written, that has a value and is neither harmless nor ignored. */
+    private Optional<String> unlisted(String client, Predicate<String> isHarmless) {
+        return sources.all().stream()
+                .flatMap(source -> source.keys(client).stream())
+                .filter(written -> ignored.stream()
+                        .map(each -> below(client, each))
+                        .noneMatch(each ->
+                                !each.isEmpty() && below(client, written).startsWith(each)))
+                .filter(written -> !isHarmless.test(written)
+                        && sources.raw(written).filter(text -> !text.isBlank()).isPresent())
+                .findFirst();
+    }
+
+    /** Returns the letters and digits of a key after the name of its client; empty if it has another beginning. */
+    private static String below(String client, String written) {
+        String uniform = Keys.uniform(written);
+        return uniform.startsWith(Keys.uniform(client))
+                ? uniform.substring(Keys.uniform(client).length())
+                : "";
+    }
+
     private String redis(String address) {
+        // With sentinels, a URL may still choose the database.
+        boolean hasSentinels = sources.get(REDIS + "sentinel.master").isPresent();
+        refuseOthers(
+                REDIS,
+                address,
+                written -> HarmlessKeys.OF_REDIS.matcher(below(REDIS, written)).matches()
+                        && !(hasSentinels && below(REDIS, written).equals("url")));
+        refuseOthers("spring.redis.redisson.", address, written -> false);
         boolean isTls = sources.get(REDIS + "ssl.enabled")
                 .map(text -> Application.flag(text).equals("true"))
                 .orElseGet(() -> sources.get(REDIS + "ssl.bundle").isPresent());

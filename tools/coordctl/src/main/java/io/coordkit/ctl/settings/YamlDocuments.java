@@ -32,14 +32,25 @@ final class YamlDocuments {
     private static final int DEEPEST = 50;
 
     private final String file;
+    private final boolean skipsNulls;
     private int nodes;
 
-    private YamlDocuments(String file) {
+    private YamlDocuments(String file, boolean skipsNulls) {
         this.file = file;
+        this.skipsNulls = skipsNulls;
     }
 
     static List<Map<String, String>> parse(String file, String text) {
-        YamlDocuments reader = new YamlDocuments(file);
+        return parse(new YamlDocuments(file, false), text);
+    }
+
+    /** JSON is YAML, except for tabs and escaped slashes. In Spring's JSON, null leaves the value to other sources. */
+    static Map<String, String> parseJson(String name, String text) {
+        String yaml = text.replace('\t', ' ').replaceAll("(\\\\\\\\)|\\\\(/)", "$1$2");
+        return parse(new YamlDocuments(name, true), yaml).get(0);
+    }
+
+    private static List<Map<String, String>> parse(YamlDocuments reader, String text) {
         List<Map<String, String>> documents = new ArrayList<>();
         String quoted = MAVEN_VARIABLE.matcher(text).replaceAll("'$0'");
         try {
@@ -64,7 +75,10 @@ final class YamlDocuments {
             throw refusal(node.getStartMark(), "there are too many values, or an alias contains itself");
         }
         if (node instanceof ScalarNode scalar) {
-            values.put(key, scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue());
+            boolean isNull = scalar.getTag().equals(Tag.NULL);
+            if (!isNull || !skipsNulls) {
+                values.put(key, isNull ? "" : scalar.getValue());
+            }
         } else if (node instanceof SequenceNode list) {
             for (int i = 0; i < list.getValue().size(); i++) {
                 flatten(key + "[" + i + "]", list.getValue().get(i), depth + 1, values);

@@ -32,7 +32,7 @@ class ApplicationTest {
     }
 
     private static Application read(Path file, @Nullable String profiles, Map<String, String> variables) {
-        return Application.read(List.of(file), profiles, null, List.of(), variables);
+        return Application.read(List.of(file), profiles, null, List.of(), List.of(), variables);
     }
 
     private Application properties(String... lines) throws IOException {
@@ -138,7 +138,8 @@ class ApplicationTest {
                 "COORDKIT_IDS_ORDER_LINE_PASSWORD", "s3cret",
                 "COORDKIT_TWO_PHASE_SERVICE_HOST", "of Kubernetes");
 
-        Application application = Application.read(List.of(), null, null, List.of("coordkit.tcc.home=set"), variables);
+        Application application =
+                Application.read(List.of(), null, null, List.of("coordkit.tcc.home=set"), List.of(), variables);
 
         Settings tcc = application.part("tcc");
         assertThat(List.of("log", "jdbc-url", "schema", "user", "home"))

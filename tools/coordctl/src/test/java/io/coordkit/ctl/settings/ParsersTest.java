@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,17 @@ class ParsersTest {
         return Stream.generate(() -> pieces[random.nextInt(pieces.length)])
                 .limit(random.nextInt(12))
                 .collect(Collectors.joining());
+    }
+
+    private static Sources sources(Source only) {
+        return new Sources(List.of(only), List.of());
+    }
+
+    @Test
+    void everyKeyOfTheStarter_isKnown() throws IOException {
+        assertThat(Files.readAllLines(KEYS_OF_THE_STARTER))
+                .filteredOn(line -> line.startsWith("coordkit.") && !line.contains("secret="))
+                .allMatch(line -> Keys.isKnown(line.replaceFirst("=.*", "")));
     }
 
     @Test
@@ -81,11 +93,11 @@ class ParsersTest {
     void placeholder_givesTheValueOrElseItsDefault() {
         for (int i = 0; i < ROUNDS; i++) {
             String value = text("a", ":", "/", "{b}", "$ ", "=");
-            Sources sources = new Sources(List.of(new Source(Map.of("MY_NAME", value), true)));
+            Sources sources = sources(Source.shared("variable", Map.of("MY_NAME", value), true));
             assertThat(sources.resolve("key", "<${my.name:x}|${none:" + value + "}|\\${kept}>"))
                     .isEqualTo("<" + value + "|" + value + "|${kept}>");
         }
-        Sources circle = new Sources(List.of(new Source(Map.of("a", "${b}", "b", "${a}"), false)));
+        Sources circle = sources(Source.of("file", Map.of("a", "${b}", "b", "${a}")));
         assertThatThrownBy(() -> circle.get("a")).hasMessageContaining("circle");
     }
 
@@ -97,12 +109,16 @@ class ParsersTest {
             String value = text("${", "}", ":", "a", "\\", "{");
             String profiles = text("a", "b", " ", "!", "&", "|", "(", ")");
             String name = "coordkit" + text("_", ".", "ids", "two_phase", "databases", "floor", "[", "]", "user");
+            String location =
+                    text("optional:", "file:", "classpath:", "none/", "*", "a", ".", "[", "[.yml]", ";", "\0");
             Stream.<Runnable>of(
                             () -> YamlDocuments.parse("file", yaml),
-                            () -> new Sources(List.of(new Source(Map.of("a", value), false))).get("a"),
+                            () -> sources(Source.of("file", Map.of("a", value))).get("a"),
                             () -> ProfileExpression.matches(profiles, List.of("a")),
-                            () -> Application.read(List.of(), null, null, List.of(), Map.of(name, "x"))
-                                    .part("ids"))
+                            () -> Application.read(List.of(), null, null, List.of(), List.of(), Map.of(name, "x"))
+                                    .part("ids"),
+                            () -> Overrides.of(Map.of(), Map.of("SPRING_APPLICATION_JSON", "{" + yaml), Set.of()),
+                            () -> new Locations(List.of(), List.of("a"), Set.of()).find(location, null, List.of("b")))
                     .map(parser -> catchThrowable(parser::run))
                     .filter(failure -> failure != null)
                     .forEach(failure -> assertThat(failure).isInstanceOf(ConfigurationException.class));

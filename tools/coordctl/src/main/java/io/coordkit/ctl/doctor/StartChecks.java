@@ -1,0 +1,39 @@
+package io.coordkit.ctl.doctor;
+
+import io.coordkit.CoordkitConfig;
+import io.coordkit.ctl.settings.Application;
+import io.coordkit.internal.Rehearsal;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Runs the application's own start for one part, as a {@link Rehearsal}. */
+final class StartChecks {
+    private static final Pattern REMOTE =
+            Pattern.compile("coordkit\\.[^.]+\\.(participants|destinations|endpoints)\\..*");
+
+    private StartChecks() {}
+
+    /** Returns the check, with all settings read. So it can run on another thread. */
+    static Checklist.Check of(Application application, String part) {
+        Map<String, String> values = new TreeMap<>(application.values(part));
+        // Only the application has its beans, its variables for remote services, and the name of its pod.
+        if (application.keys(part).stream()
+                .filter(REMOTE.asMatchPredicate())
+                .anyMatch(key -> values.getOrDefault(key, "app:").startsWith("app:"))) {
+            values.keySet().removeIf(REMOTE.asMatchPredicate());
+        }
+        String worker = "coordkit." + part + ".worker";
+        if (application.keys(part).contains(worker)
+                && values.getOrDefault(worker, "ordinal").equalsIgnoreCase("ordinal")) {
+            values.put(worker, "0");
+        }
+        values.replaceAll((key, value) -> DatabaseChecks.harmless(value));
+        return () -> Rehearsal.of(CoordkitConfig.fromMap(values));
+    }
+
+    /** Checks the keys that belong to no part. */
+    static void others(Application application) {
+        Rehearsal.of(CoordkitConfig.fromMap(application.outsideParts()));
+    }
+}

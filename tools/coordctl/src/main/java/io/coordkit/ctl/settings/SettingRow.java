@@ -1,0 +1,19 @@
+package io.coordkit.ctl.settings;
+
+import io.coordkit.internal.Secrets;
+
+/**
+ * One effective setting, without secrets.
+ *
+ * @param origin such as {@code application.yml} or {@code variable}, and the origins of its placeholders
+ */
+public record SettingRow(String key, String value, String origin) {
+    /** Shows only the values of known keys, because a misspelt one may have a password. */
+    static SettingRow masked(String key, String value, String origin) {
+        boolean isShown =
+                !Keys.lastWord(key).matches(".*(password|secret)") && (key.startsWith("spring.") || Keys.isKnown(key));
+        // An account may contain blanks and quotes, and its address may lack the scheme.
+        String hidden = Secrets.hide(value).replaceFirst("(?s)^([\\w:+]*//)?(?!\\*{3}@)[^/]*:.*@", "$1***@");
+        return new SettingRow(key, isShown ? hidden : "***", origin);
+    }
+}
