@@ -28,14 +28,18 @@ class RedisTopologiesTest {
         return URI.create(uri).getAuthority();
     }
 
-    private static void assertLocks(String... properties) throws InterruptedException {
+    private static void assertLocks(String address, String... properties) throws InterruptedException {
         try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
-                .properties(Libraries.only(), "coordkit.locks.uri=app:redis")
+                .properties(Libraries.only(), "coordkit.locks.uri=app:redis", "coordkit.key-prefix=shop")
                 .properties(properties)
                 .run()) {
             LockClient locks = application.getBean(LockClient.class);
             assertThat(locks.guarantees().backend()).isEqualTo("redis");
+            assertThat(application.getBean(CoordkitParts.class).stores().all())
+                    .singleElement()
+                    .asString()
+                    .matches("locks: " + address + ", key prefix shop");
             try (Hold hold = locks.mutex("sku:4711").acquire(Duration.ofMinutes(1))) {
                 assertThat(locks.admin().inspect("sku:4711")).isPresent();
                 assertThat(hold.token()).isPositive();
@@ -46,6 +50,7 @@ class RedisTopologiesTest {
     @Test
     void sentinels_nameTheServerWithTheLocks() throws Exception {
         assertLocks(
+                "redis\\+sentinel://[^/]+/" + RedisSentinels.MASTER_NAME + "/0",
                 "spring.data.redis.sentinel.master=" + RedisSentinels.MASTER_NAME,
                 "spring.data.redis.sentinel.nodes="
                         + nodes(Servers.shared().redisSentinels().uri()));
@@ -53,14 +58,14 @@ class RedisTopologiesTest {
 
     @Test
     void cluster_hasTheLocks() throws Exception {
-        assertLocks("spring.data.redis.cluster.nodes="
+        assertLocks("redis\\+cluster://[^/]+", "spring.data.redis.cluster.nodes="
                 + nodes(Servers.shared().redisCluster().uri()));
     }
 
     /** Such a list does not tell which server is the primary, and Lettuce does not notice when another one takes over. */
     @Test
     void fixedListOfServers_isRefused_withTheWayOut() {
-        assertThatThrownBy(() -> assertLocks("spring.data.redis.masterreplica.nodes[0]=127.0.0.1:1"))
+        assertThatThrownBy(() -> assertLocks("", "spring.data.redis.masterreplica.nodes[0]=127.0.0.1:1"))
                 .rootCause()
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("Set coordkit.locks.uri to the address of the primary");

@@ -208,9 +208,11 @@ class DoctorDatabasesTest {
         DoctorRun.of(allParts(database, database.url()), "--strict")
                 .exits(Exit.DONE)
                 .has("ok", "max_allowed_packet");
-        // The archive has only this driver.
-        DoctorRun.of(allParts(database, database.url().replace("jdbc:mysql:", "jdbc:mariadb:")), "--strict")
-                .exits(Exit.DONE);
+        // The archive has only this driver. Two-phase commit needs the other one.
+        Map<String, String> withMariaDb = allParts(database, database.url().replace("jdbc:mysql:", "jdbc:mariadb:"));
+        DoctorRun.of(withMariaDb).exits(Exit.FAILED).has("problem", "start", "jdbc:mysql:");
+        withMariaDb.put("coordkit.two-phase.databases.orders.jdbc-url", database.url());
+        DoctorRun.of(withMariaDb, "--strict").exits(Exit.DONE);
         DoctorRun.of(allParts(database, database.url() + "&autoReconnect=true"))
                 .exits(Exit.FAILED)
                 .has("problem", "address", "two-phase.databases.orders")

@@ -217,14 +217,7 @@ public final class Application {
 
     /** Returns the files and config trees that apply. The first one wins. */
     public List<String> files() {
-        return sources.all().stream()
-                .dropWhile(source -> !source.isEnvironment())
-                .filter(source -> !source.isShared()
-                        && source.doubt() == null
-                        && !source.name().isEmpty())
-                .map(Source::name)
-                .distinct()
-                .toList();
+        return sources.files();
     }
 
     /** Returns Coordkit's settings, and those of Spring's clients that stand for an address such as {@code app:redis}. */

@@ -1,5 +1,6 @@
 package io.coordkit.ctl.settings;
 
+import java.nio.file.Files;
 import io.coordkit.ctl.settings.Locations.Place;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,8 +26,10 @@ record NearbyFiles(Locations locations) {
                 .toList();
         Set<Path> homes =
                 new LinkedHashSet<>(usual.stream().map(Locations::home).toList());
-        if (!usual.isEmpty() || locations.named().isEmpty()) {
-            homes.add(Path.of("").toAbsolutePath());
+        Path here = Path.of("").toAbsolutePath();
+        // After sudo, the user may have no access to this directory.
+        if ((!usual.isEmpty() || locations.named().isEmpty()) && Files.isExecutable(here)) {
+            homes.add(here);
         }
         List<String> suffixes = Stream.concat(Stream.of(""), profiles.stream().map(profile -> "-" + profile))
                 .toList();

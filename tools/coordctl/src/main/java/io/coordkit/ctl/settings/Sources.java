@@ -50,6 +50,17 @@ record Sources(List<Source> all, List<String> profiles) {
         return certain;
     }
 
+    List<String> files() {
+        return all.stream()
+                .dropWhile(source -> !source.isEnvironment())
+                .filter(source -> !source.isShared()
+                        && source.doubt() == null
+                        && !source.name().isEmpty())
+                .map(Source::name)
+                .distinct()
+                .toList();
+    }
+
     /** Returns the source of a key and those of its placeholders, for people. Empty if the key is not set. */
     String origin(String key) {
         return all.stream()
