@@ -58,8 +58,10 @@ class RedisTopologiesTest {
 
     @Test
     void cluster_hasTheLocks() throws Exception {
-        assertLocks("redis\\+cluster://[^/]+", "spring.data.redis.cluster.nodes="
-                + nodes(Servers.shared().redisCluster().uri()));
+        assertLocks(
+                "redis\\+cluster://[^/]+",
+                "spring.data.redis.cluster.nodes="
+                        + nodes(Servers.shared().redisCluster().uri()));
     }
 
     /** Such a list does not tell which server is the primary, and Lettuce does not notice when another one takes over. */

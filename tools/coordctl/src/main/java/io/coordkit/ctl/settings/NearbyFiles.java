@@ -1,7 +1,7 @@
 package io.coordkit.ctl.settings;
 
-import java.nio.file.Files;
 import io.coordkit.ctl.settings.Locations.Place;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
