@@ -158,8 +158,8 @@ final class SpringClients {
     private void refuseOthers(String client, String address, Predicate<String> isHarmless) {
         unlisted(client, isHarmless).ifPresent(written -> {
             throw new ConfigurationException(key + " is " + address + ", and coordctl cannot tell whether " + written
-                    + " changes that store. If it does not, add --ignore '" + written + "'. Otherwise set the"
-                    + " variable " + Keys.variable(key) + " to the address that the application logs after 'Store of'");
+                    + " changes that store. If it does not, add --ignore '" + written + "'. Otherwise set " + override()
+                    + " to the address that the application logs after 'Store of'");
         });
     }
 
@@ -233,8 +233,13 @@ final class SpringClients {
         }
     }
 
+    /** Participants have no setting for their database. */
+    private String override() {
+        return start.equals("coordkit.participants.") ? "--uri" : "the variable " + Keys.variable(key);
+    }
+
     private ConfigurationException unknown(String address, String cause) {
-        return new ConfigurationException(key + " is " + address + ", but " + cause
-                + ". Check --profile, or set the variable " + Keys.variable(key) + " to the address of the store");
+        return new ConfigurationException(key + " is " + address + ", but " + cause + ". Check --profile, or set "
+                + override() + " to the address of the store");
     }
 }
