@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.Modules;
+import io.coordkit.internal.Rehearsal;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.StartFailure;
@@ -78,10 +79,11 @@ public final class SqlClient {
 
     /** As {@link #start}, for an operator's tool. Creates nothing, and accepts every database that has the tables. */
     public <T> T inspect(Optional<String> schema, Start<T> start) {
+        boolean mayBeMissing = Rehearsal.isOn();
         try {
             return lane(Lane.Use.STATEMENTS, Limits.MINUTE)
                     .once(session ->
-                            start.run(session, Tables.of(session, schema).inspected()));
+                            start.run(session, Tables.of(session, schema).inspected(mayBeMissing)));
         } catch (SQLException e) {
             throw StartFailure.of(database, e);
         }
