@@ -162,6 +162,11 @@ public interface Dialect {
     /** As {@link #nowMillis}, for a transaction whose earlier statements may have read the clock. */
     String nowMillisAfterWork();
 
+    /** An expression for a text without the matches of a regular expression, which is the next argument. */
+    default String withoutMatches(String text) {
+        return "REGEXP_REPLACE(" + text + ", ?, '')";
+    }
+
     /** The end of a locking query that skips locked rows. Empty if the database cannot do that. */
     String skipLocked();
 

@@ -252,6 +252,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public String withoutMatches(String text) {
+        return "REGEXP_REPLACE(" + text + ", ?, '', 'g')";
+    }
+
+    @Override
     public String skipLocked() {
         return " SKIP LOCKED";
     }

@@ -1,5 +1,6 @@
 package io.coordkit.outbox.internal;
 
+import java.time.Duration;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Instant;
 
@@ -7,6 +8,9 @@ import java.time.Instant;
 public final class StoppedMessages {
     /** Marks such a message. So processes of all versions leave it alone, and their tools can retry or skip it. */
     public static final Instant NEXT_ATTEMPT = Instant.parse("9999-01-01T00:00:00Z");
+
+    /** If a message is older and none has failed, its destination probably has no sender. */
+    public static final Duration LONG_WAIT = Duration.ofMinutes(5);
 
     private StoppedMessages() {}
 

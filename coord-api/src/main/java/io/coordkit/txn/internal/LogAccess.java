@@ -45,6 +45,11 @@ public interface LogAccess extends AutoCloseable {
     /** Returns the next entries in the order of {@link LogPosition}; fewer than the limit only at the end. */
     List<TxnEntry> scan(Scan scan);
 
+    /** Counts the transactions that need an operator. Several groups may have the same shape. */
+    default List<StuckTransactions> stuck() {
+        return StuckTransactions.scan(this);
+    }
+
     Optional<TxnEntry> find(String gid);
 
     /** Hands marked transactions to {@link #NOBODY}, unless they have changed. Returns the gids that it has handed over. */

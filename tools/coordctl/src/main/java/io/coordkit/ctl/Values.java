@@ -1,5 +1,6 @@
 package io.coordkit.ctl;
 
+import io.coordkit.console.internal.Reworded;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -39,6 +40,9 @@ final class Values {
 
     /** Instants and durations become strings in ISO-8601. */
     static String json(@Nullable Object value) {
+        if (value instanceof Reworded reworded) {
+            return json(reworded.code());
+        }
         if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
                     .map(entry -> json(String.valueOf(entry.getKey())) + ":" + json(entry.getValue()))

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnEntry;
@@ -18,6 +19,11 @@ record CoordinatorAccess(LogAccess log, CoordinatorThreads threads) implements L
     @Override
     public List<TxnEntry> scan(Scan scan) {
         return threads.askLog(() -> log.scan(scan));
+    }
+
+    @Override
+    public List<StuckTransactions> stuck() {
+        return threads.askLog(log::stuck);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.coordkit.txn.outbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.coordkit.outbox.internal.StoppedMessages;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.Setting;
 import io.coordkit.internal.sql.Statements;
@@ -25,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operators' view of the tables. It has no state of its own, and needs no sender. Thread-safe. */
-final class SqlOutboxAdmin implements OutboxAdmin {
+final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
     private static final int MOST_ROWS = 1_000;
     private static final int MOST_CHARACTERS = 300;
     private static final String COMMON = "seq, id, destination, message_key, created_ms, failures, last_error";
@@ -50,7 +52,12 @@ final class SqlOutboxAdmin implements OutboxAdmin {
             int size,
             boolean isBeingDelivered,
             Instant nextAttempt)
-            implements Waiting {}
+            implements Waiting, Cause.Item {
+        @Override
+        public String cause() {
+            return failures == 0 ? "" : MessageCauses.text(destination, nextAttempt.equals(StoppedMessages.NEXT_ATTEMPT));
+        }
+    }
 
     private record SkippedRow(
             String id,
@@ -83,6 +90,11 @@ final class SqlOutboxAdmin implements OutboxAdmin {
                         Duration.ofMillis(Math.max(0, row.getLong(4)))),
                 "SELECT destination, COUNT(*), COUNT(NULLIF(failures, 0)), " + sql.now + " - MIN(created_ms) FROM "
                         + sql.messages + " GROUP BY destination ORDER BY destination");
+    }
+
+    @Override
+    public List<Cause> causes() {
+        return lane.call(REPEATS, new MessageCauses(sql)::count);
     }
 
     @Override

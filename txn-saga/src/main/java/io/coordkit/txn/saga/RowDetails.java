@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A row as an operator sees it. Immutable. */
-record RowDetails(SagaRow row) implements SagaDetails {
+record RowDetails(SagaRow row) implements SagaDetails, Cause.Item {
     private static final Pattern TRACE = Pattern.compile("00-([0-9a-f]{32})-.*");
 
     private record StoredStep(String name, String kind, String role, String participant, String state)
@@ -101,6 +102,11 @@ record RowDetails(SagaRow row) implements SagaDetails {
     public String traceId() {
         Matcher trace = TRACE.matcher(row.start.trace());
         return trace.matches() ? trace.group(1) : "";
+    }
+
+    @Override
+    public String cause() {
+        return SagaCauses.text(row);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.SagaAdmin;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operations for operators. They change only the database, where the processes find them. Thread-safe. */
-final class SqlSagaAdmin implements SagaAdmin {
+final class SqlSagaAdmin implements SagaAdmin, Cause.Source {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
     private static final Pattern NEXT = Pattern.compile("([0-9]{1,18})-([!-~]{1,64})");
     private static final String TOOK_EFFECT = "took-effect";
@@ -119,6 +120,11 @@ final class SqlSagaAdmin implements SagaAdmin {
                     Counted::plus);
         }
         return List.copyOf(versions.values());
+    }
+
+    @Override
+    public List<Cause> causes() {
+        return store.call(new SagaCauses(store.table(), store.sagas(), store.processes())::count);
     }
 
     @Override

@@ -11,7 +11,9 @@ import java.util.Locale;
 
 /** Tells operators what is wrong with a branch, and what to do. */
 final class BranchAdvice {
-    private static final Duration OVERDUE = Duration.ofMinutes(5);
+    static final Duration OVERDUE = Duration.ofMinutes(5);
+
+    private static final String STILL_OPEN = "still open " + OVERDUE.toMinutes() + " minutes after its deadline";
 
     private BranchAdvice() {}
 
@@ -47,9 +49,22 @@ final class BranchAdvice {
         if (branch.notes().keepsFailing()) {
             return "its call has failed " + branch.notes().failures + " times, and is still repeated";
         }
-        return branch.deadline().plus(OVERDUE).isBefore(branch.now())
-                ? "it is still open " + OVERDUE.toMinutes() + " minutes after its deadline"
-                : "";
+        return branch.isOverdue() ? "it is " + STILL_OPEN : "";
+    }
+
+    /** As {@link #problem}, but in words that fit all such branches of the participant. */
+    static String sharedCause(String participant, boolean isOutside, State state, BranchNotes notes, boolean isOverdue) {
+        String name = "Branch of '" + participant + "': ";
+        if (state.isStopped()) {
+            return name + cause(notes.stop, isOutside);
+        }
+        if (state != State.TRIED) {
+            return "";
+        }
+        if (notes.keepsFailing()) {
+            return name + "its call keeps failing";
+        }
+        return isOverdue ? name + STILL_OPEN : "";
     }
 
     static List<String> steps(StoredBranch branch) {

@@ -13,6 +13,11 @@ import java.util.Optional;
 
 /** The SQL statements on the notes of branches, and those for operators. They work on both tables of participants. */
 record NotesTable(GuardLayout layout) {
+    /** The conditions for open and for stopped branches. Each has an index, so the ended ones are not read. */
+    static final String OPEN = "due_ms > 0 AND updated_ms <> " + GuardTable.NEVER;
+
+    static final String STOPPED = "state NOT IN (2, 3) AND updated_ms = " + GuardTable.NEVER;
+
     /** Stores the state and the notes of a row that this transaction has locked. */
     void store(Statements sql, BranchKey key, State state, BranchNotes notes) throws SQLException {
         if (!state.isStopped()) {
@@ -70,17 +75,17 @@ record NotesTable(GuardLayout layout) {
         return sql.first(this::branch, select() + GuardTable.ONE + " FOR UPDATE", key.values());
     }
 
-    /** Lists open and stopped branches. Each half of the query has an index, so the ended ones are not read. */
+    /** Lists open and stopped branches. */
     List<StoredBranch> list(Statements sql, Optional<String> participant, BranchKey after, int limit)
             throws SQLException {
-        String wanted = GuardTable.NEVER + " AND (gid > ? OR (gid = ? AND branch > ?))"
+        String wanted = " AND (gid > ? OR (gid = ? AND branch > ?))"
                 + (participant.isPresent() ? " AND participant = ?" : "");
         List<String> values = new ArrayList<>(List.of(after.gid(), after.gid(), after.branch()));
         participant.ifPresent(values::add);
         return sql.list(
                 this::branch,
-                select() + " WHERE due_ms > 0 AND updated_ms <> " + wanted + " UNION ALL " + select()
-                        + " WHERE state NOT IN (2, 3) AND updated_ms = " + wanted + " ORDER BY gid, branch LIMIT ?",
+                select() + " WHERE " + OPEN + wanted + " UNION ALL " + select()
+                        + " WHERE " + STOPPED + wanted + " ORDER BY gid, branch LIMIT ?",
                 values,
                 values,
                 limit);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
-final class SqlBranchAdmin implements BranchAdmin {
+final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
@@ -89,6 +90,11 @@ final class SqlBranchAdmin implements BranchAdmin {
                 .filter(branch -> !branch.problem().isEmpty())
                 .limit(limit)
                 .toList();
+    }
+
+    @Override
+    public List<Cause> causes() {
+        return read(sql -> new BranchCauses(layout).count(sql, participant));
     }
 
     private static void requirePositive(int limit) {

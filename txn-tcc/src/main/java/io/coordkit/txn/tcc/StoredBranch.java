@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
@@ -32,7 +33,7 @@ record StoredBranch(
         BranchNotes notes,
         Instant deadline,
         Instant now)
-        implements BranchDetails {
+        implements BranchDetails, Cause.Item {
 
     @Override
     public String id() {
@@ -93,6 +94,15 @@ record StoredBranch(
     @Override
     public String problem() {
         return BranchAdvice.problem(this);
+    }
+
+    @Override
+    public String cause() {
+        return BranchAdvice.sharedCause(participant, isOutside, stored, notes, isOverdue());
+    }
+
+    boolean isOverdue() {
+        return deadline.plus(BranchAdvice.OVERDUE).isBefore(now);
     }
 
     @Override

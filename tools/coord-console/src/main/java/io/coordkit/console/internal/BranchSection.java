@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.Secrets;
 import io.coordkit.txn.BranchAdmin;
@@ -99,6 +100,7 @@ public final class BranchSection implements Section {
             List<BranchDetails> page = admins.get(i).list(after, room);
             page.stream()
                     .filter(branch -> !onlyAttention || !branch.problem().isEmpty())
+                    .filter(query::fitsCause)
                     .filter(branch -> query.filter("participant")
                             .map(branch.participant()::equals)
                             .orElse(true))
@@ -112,13 +114,11 @@ public final class BranchSection implements Section {
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
-        return admins().stream()
-                .flatMap(admin -> admin.needingAttention(limit).stream())
-                .sorted(Comparator.comparing(BranchDetails::deadline))
-                .limit(limit)
-                .map(BranchViews::row)
+    public Trouble trouble() {
+        List<Cause> causes = admins().stream()
+                .flatMap(admin -> ((Cause.Source) admin).causes().stream()) // only Coordkit creates these admins
                 .toList();
+        return Trouble.of(causes, cause -> Trouble.filters(cause, "participant"));
     }
 
     /** If a gid has run twice, two databases may have a branch with this id. One that needs attention comes first. */

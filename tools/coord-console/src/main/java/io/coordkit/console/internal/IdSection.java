@@ -45,12 +45,11 @@ record IdSection(String name, String title, List<String> columns, List<IdView> v
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
-        return views.stream()
-                .flatMap(view -> rows.apply(view).stream())
-                .filter(row -> !row.trouble().isEmpty())
-                .limit(limit)
-                .toList();
+    public Trouble trouble() {
+        return Trouble.ofRows(
+                views.stream().flatMap(view -> rows.apply(view).stream()),
+                row -> "Tag '" + row.cells().get("tag") + "': " + row.trouble(),
+                row -> "");
     }
 
     @Override

@@ -110,12 +110,6 @@ public final class LockSection implements Section, AutoCloseable {
         return LockListing.page(admins.get(), query, clock);
     }
 
-    /** No store can tell whether a lock is held too long. */
-    @Override
-    public List<Row> needingAttention(int limit) {
-        return List.of();
-    }
-
     @Override
     public Optional<Detail> show(String key) throws InterruptedException {
         return find(Key.parse(key)).map(lock -> lock.detail(clock.instant()));

@@ -101,6 +101,7 @@ final class MessagePages {
                 ? !state.equals("attention")
                 : state.isEmpty() || (state.equals("attention") && message.failures() > 0);
         return isInState
+                && query.fitsCause(message)
                 && query.filter("destination")
                         .map(message.destination()::equals)
                         .orElse(true)

@@ -1,5 +1,7 @@
 package io.coordkit.console.internal;
 
+import java.util.Map;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
@@ -81,17 +83,16 @@ public final class MessageSection implements Section {
         return new MessagePages(admin.get(), query).next();
     }
 
-    /** The outbox cannot sort by age. So these are the oldest among the first blocked messages of each destination. */
     @Override
-    public List<Row> needingAttention(int limit) {
-        OutboxAdmin outbox = admin.get();
-        return outbox.backlogs().stream()
-                .filter(backlog -> backlog.blocked() > 0)
-                .flatMap(backlog -> outbox.blocked(backlog.destination(), "", Query.MOST_ROWS).stream())
-                .sorted(Comparator.comparing(Waiting::created))
-                .limit(limit)
-                .map(MessageViews::row)
-                .toList();
+    public Trouble trouble() {
+        if (!(admin.get() instanceof Cause.Source source)) {
+            return Trouble.byReading(this::list, row -> "The delivery to '" + row.cells().get("destination") + "' has failed");
+        }
+        return Trouble.of(
+                source.causes(),
+                cause -> cause.kind() == Cause.Kind.PROCESS
+                        ? Map.of("destination", cause.subject())
+                        : Trouble.filters(cause, "destination"));
     }
 
     @Override

@@ -16,9 +16,6 @@ final class MessageViews {
     static final List<String> COLUMNS = List.of("id", "destination", "key", "state", "age", "failures");
     static final List<String> OF_BACKLOG = List.of("destination", "messages", "blocked", "oldest");
 
-    /** If a message is older and none has failed, its destination probably has no sender. */
-    private static final Duration LONG_WAIT = Duration.ofMinutes(5);
-
     private MessageViews() {}
 
     /** By the clock of this machine, because the outbox does not tell the time of its database. */
@@ -64,8 +61,8 @@ final class MessageViews {
                 .put("messages", backlog.messages())
                 .put("blocked", backlog.blocked())
                 .put("oldest", backlog.oldestAge());
-        String trouble = backlog.blocked() == 0 && backlog.oldestAge().compareTo(LONG_WAIT) > 0
-                ? "Messages wait for more than " + LONG_WAIT.toMinutes()
+        String trouble = backlog.blocked() == 0 && backlog.oldestAge().compareTo(StoppedMessages.LONG_WAIT) > 0
+                ? "Messages wait for more than " + StoppedMessages.LONG_WAIT.toMinutes()
                         + " minutes, and none has failed. Check that a process delivers to this destination, and keeps up"
                 : "";
         return new Row(

@@ -191,13 +191,14 @@ public final class PreparedSection implements Section {
                 : new Page(rest.subList(0, query.limit()), position(rest.get(query.limit() - 1)));
     }
 
+    /** A database that does not answer has no verdict. */
     @Override
-    public List<Row> needingAttention(int limit) {
-        return all().stream()
-                .map(Detail::row)
-                .filter(row -> !row.trouble().isEmpty())
-                .limit(limit)
-                .toList();
+    public Trouble trouble() {
+        return Trouble.ofRows(
+                all().stream().map(Detail::row),
+                row -> "Database '" + row.cells().get("database") + "' "
+                        + (row.seen().isEmpty() ? "cannot be read" : "keeps a branch prepared. Log: " + row.seen()),
+                row -> row.seen().isEmpty() ? row.trouble() : String.valueOf(row.cells().get("what to do")));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.txn.internal.Cause;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -16,6 +17,9 @@ import java.util.Optional;
 public record Query(Map<String, String> filters, String after, int limit) {
     public static final int MOST_ROWS = 1_000;
 
+    /** The filter for the items of a {@link Trouble.Group}. The page has no field for it. */
+    public static final String CAUSE = "cause";
+
     static final Duration OLDEST = Duration.ofDays(36_500);
 
     public Query {
@@ -28,6 +32,13 @@ public record Query(Map<String, String> filters, String after, int limit) {
     /** Returns the value of a filter; empty if it is not set. */
     public Optional<String> filter(String name) {
         return Optional.ofNullable(filters.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    /** Whether an item of a store passes the filter {@link #CAUSE}. */
+    boolean fitsCause(Object item) {
+        return filter(CAUSE)
+                .map(text -> item instanceof Cause.Item known && known.cause().equals(text))
+                .orElse(true);
     }
 
     /** Returns the value of a filter that must be one of the choices; an empty text if it is not set. */

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.Secrets;
 import io.coordkit.saga.SagaAdmin;
@@ -139,15 +140,21 @@ public final class SagaSection implements Section {
                                 .filter(step -> !onlyCurrent || saga.step().equals(Optional.of(step.name())))
                                 .anyMatch(step -> step.participant().equals(name)))
                         .orElse(true))
+                .filter(query::fitsCause)
                 .map(SagaViews::row)
                 .toList();
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
-        return list(new Query(Map.of("state", "attention"), "", Math.min(limit, Query.MOST_ROWS))).rows().stream()
-                .sorted(Comparator.comparing(Row::since))
-                .toList();
+    public Trouble trouble() {
+        if (!(admin.get() instanceof Cause.Source source)) {
+            return Trouble.byReading(this::list, row -> "Saga '" + row.cells().get("name") + "' has stopped");
+        }
+        return Trouble.of(
+                source.causes(),
+                cause -> cause.kind() == Cause.Kind.PROCESS
+                        ? Map.of("state", "unfinished", "name", cause.subject())
+                        : Trouble.filters(cause, "name"));
     }
 
     @Override

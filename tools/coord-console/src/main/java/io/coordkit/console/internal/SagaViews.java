@@ -23,12 +23,24 @@ final class SagaViews {
         return state.name().toLowerCase(Locale.ROOT);
     }
 
+    /** A saga that needs attention keeps its stored state, and so does its step. But no process works on them. */
+    private static Object state(SagaDetails saga, String stored) {
+        if (!saga.needsAttention()) {
+            return stored;
+        }
+        return switch (stored) {
+            case "running" -> new Reworded(stored, "stopped");
+            case "compensating" -> new Reworded(stored, "stopped while compensating");
+            default -> stored;
+        };
+    }
+
     static Row row(SagaDetails saga) {
         Cells cells = new Cells()
                 .put("id", saga.id())
                 .put("name", saga.name())
                 .put("version", saga.version())
-                .put("state", name(saga.state()))
+                .put("state", state(saga, name(saga.state())))
                 .putIfPresent("step", saga.step())
                 .put("age", saga.age())
                 .put("attempts", saga.attempts());
@@ -102,17 +114,17 @@ final class SagaViews {
                         new Detail.Part(
                                 "steps",
                                 OF_STEPS,
-                                saga.steps().stream().map(SagaViews::step).toList()),
+                                saga.steps().stream().map(step -> step(saga, step)).toList()),
                         new Detail.Part(
                                 "changes",
                                 OF_CHANGES,
                                 saga.changes().stream().map(SagaViews::change).toList())));
     }
 
-    private static Map<String, Object> step(SagaDetails.Step step) {
+    private static Map<String, Object> step(SagaDetails saga, SagaDetails.Step step) {
         return new Cells()
                 .put("step", step.name())
-                .put("state", step.state())
+                .put("state", state(saga, step.state()))
                 .put("kind", step.kind())
                 .put("role", step.role())
                 .put("participant", step.participant())

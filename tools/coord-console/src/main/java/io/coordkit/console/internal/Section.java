@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import java.util.Map;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,8 +30,11 @@ public interface Section {
     /** Returns one page. Its cost does not grow with the number of rows before it. */
     Page list(Query query) throws InterruptedException;
 
-    /** Returns the rows that need an operator, oldest first. */
-    List<Row> needingAttention(int limit) throws InterruptedException;
+    /** Counts all that needs an operator. A section that has no such items still fails if its store is down. */
+    default Trouble trouble() throws InterruptedException {
+        list(new Query(Map.of(), "", 1));
+        return Trouble.NONE;
+    }
 
     /** Returns everything about one row; empty if there is no such row. */
     Optional<Detail> show(String key) throws InterruptedException;

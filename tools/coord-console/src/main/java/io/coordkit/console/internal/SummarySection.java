@@ -22,12 +22,10 @@ record SummarySection(String name, String title, List<String> columns, Supplier<
         return new Page(rows.get(), "");
     }
 
+    /** The section with the items counts them, so the store is not asked twice. */
     @Override
-    public List<Row> needingAttention(int limit) {
-        return rows.get().stream()
-                .filter(row -> !row.trouble().isEmpty())
-                .limit(limit)
-                .toList();
+    public Trouble trouble() {
+        return Trouble.NONE;
     }
 
     @Override

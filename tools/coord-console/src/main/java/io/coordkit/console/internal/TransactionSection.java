@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;
@@ -101,9 +102,13 @@ public final class TransactionSection implements Section {
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
-        return list(new Query(Map.of("state", "attention"), "", Math.min(limit, Query.MOST_ROWS)))
-                .rows();
+    public Trouble trouble() {
+        List<StuckTransactions> stuck =
+                logs.all().stream().flatMap(desk -> desk.log().stuck().stream()).toList();
+        return Trouble.of(
+                stuck.stream().mapToLong(StuckTransactions::count).sum(),
+                stuck.stream().flatMap(same -> same.causes().stream()).toList(),
+                cause -> Trouble.filters(cause, "participant"));
     }
 
     @Override

@@ -5,6 +5,7 @@ import static io.coordkit.txn.TxnState.ABORTING;
 import static io.coordkit.txn.TxnState.COMMITTED;
 import static io.coordkit.txn.TxnState.COMMITTING;
 
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
@@ -127,8 +128,16 @@ final class TxnPages {
         entries.forEach(each -> latest.put(each.position(), each));
         return latest.values().stream()
                 .filter(each -> !each.entry().gid().equals(TxnEntry.IDENTITY) && hasParticipant(each.entry()))
+                .filter(each -> hasCause(each.entry()))
                 .map(each -> TxnViews.row(each.entry(), each.now()))
                 .toList();
+    }
+
+    private boolean hasCause(TxnEntry entry) {
+        return query.filter(Query.CAUSE)
+                .map(text -> entry.needsOperator()
+                        && StuckTransactions.of(entry).causes().stream().anyMatch(cause -> cause.text().equals(text)))
+                .orElse(true);
     }
 
     /** Among the transactions that need attention, the filter means those that wait for the participant. */

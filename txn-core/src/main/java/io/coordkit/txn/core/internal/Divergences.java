@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.TxnCommands;
@@ -32,7 +33,7 @@ public final class Divergences {
     private static final Logger logger = LoggerFactory.getLogger(Divergences.class);
     private static final long COMMITTED_ALONE = Long.MAX_VALUE;
     private static final long ROLLED_BACK_ALONE = Long.MAX_VALUE - 1;
-    private static final String PREFIX = "coordkit:diverged:";
+    private static final String PREFIX = StuckTransactions.REPORT;
     private static final int MAX_GID = 64;
 
     /** The participant and the coordinator of such an entry. Neither exists, so only an operator can finish it. */

@@ -24,7 +24,6 @@ public final class ConsoleHandler {
 
     private static final Duration STORE_LIMIT = Duration.ofSeconds(20);
     private static final int PAGE_ROWS = 50;
-    private static final int ATTENTION_ROWS = 100;
 
     private final Map<String, SectionCalls> sections = new LinkedHashMap<>();
     private final boolean isReadOnly;
@@ -94,20 +93,12 @@ public final class ConsoleHandler {
     }
 
     private static Map<String, Object> attention(SectionCalls calls) {
-        List<Row> rows = calls.call(() -> {
-            List<Row> found = calls.section().needingAttention(ATTENTION_ROWS + 1);
-            if (found.isEmpty()) {
-                // Locks never need attention, so their section has not asked its store yet whether it is up.
-                calls.section().list(new Query(Map.of(), "", 1));
-            }
-            return found;
-        });
-        List<Row> shown = rows.stream().limit(ATTENTION_ROWS).toList();
-        return Map.of("rows", Views.rows(calls.section(), shown), "more", rows.size() > shown.size());
+        return Views.trouble(calls.call(calls.section()::trouble));
     }
 
     private static Map<String, Object> rows(SectionCalls calls, Map<String, String> parameters) {
         Map<String, String> filters = new HashMap<>();
+        filters.put(Query.CAUSE, parameters.getOrDefault("filter." + Query.CAUSE, ""));
         for (Section.Filter filter : calls.section().filters()) {
             String value = parameters.getOrDefault("filter." + filter.name(), "");
             if (!value.isEmpty()) {

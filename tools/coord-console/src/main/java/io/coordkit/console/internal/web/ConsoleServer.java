@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Serves the console for any sections on the JDK's HTTP server, at 127.0.0.1. It does not keep the JVM alive.
  *
  * <p>The token is in the fragment of the address, which browsers never send. The page moves it to the storage of its
- * tab, and sends it as a header. A cookie would also reach the servers on all other ports of the machine.
+ * tab, and sends it as a header. A cookie would also reach the servers on all other ports of the machine. The header
+ * is not {@code Authorization}, because a proxy may need that one for its own login.
  *
  * <p>Thread-safe.
  */
@@ -104,23 +105,30 @@ public final class ConsoleServer implements AutoCloseable {
 
     private Answer answer(HttpExchange exchange) {
         URI uri = exchange.getRequestURI();
+        String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
         Request request = new Request(
                 exchange.getRequestMethod(),
                 uri.getRawPath().replaceFirst("^/", ""),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""),
                 exchange.getRequestHeaders()::getFirst,
                 exchange.getRequestBody(),
-                Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), ""),
+                // Pages of other origins can neither add this header nor send the token.
+                Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("X-Forwarded-Host"), host),
                 operator,
                 Map.of());
-        if (!LOCAL_HOST.matcher(request.host()).matches()) {
-            return Answer.error(403, "The header Host must be 127.0.0.1 or localhost");
+        if (!LOCAL_HOST.matcher(host).matches()) {
+            return Answer.error(403, "The header Host must be 127.0.0.1 or localhost. A proxy must send its own name in X-Forwarded-Host");
         }
-        if (request.path().startsWith(ConsoleHandler.API) && !access.admits(request.header("Authorization"))) {
+        if (request.path().startsWith(ConsoleHandler.API) && !hasToken(request)) {
             return Answer.error(
                     403, "The token is missing or outdated. Open the whole address that the console gave at its start");
         }
         return handler.handle(request);
+    }
+
+    /** Scripts may send the token as a bearer token. */
+    private boolean hasToken(Request request) {
+        return access.admits("Bearer " + request.header("X-Coordkit-Token")) || access.admits(request.header("Authorization"));
     }
 
     /** Closes all connections. Actions that have begun are finished. Idempotent. */

@@ -34,8 +34,8 @@ final class RequestChecks {
         if (!isOwn) {
             throw new Refusal(
                     403,
-                    "The header Origin does not name the console's own page. Behind a proxy, use HTTPS or pass the"
-                            + " header Host on unchanged");
+                    "The header Origin does not name the console's own page. Behind a proxy, use HTTPS, or forward"
+                            + " the proxy's host as in docs/console.md");
         }
     }
 

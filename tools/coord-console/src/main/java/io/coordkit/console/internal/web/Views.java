@@ -1,5 +1,7 @@
 package io.coordkit.console.internal.web;
 
+import io.coordkit.console.internal.LockSection;
+import io.coordkit.console.internal.Trouble;
 import io.coordkit.console.internal.Detail;
 import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
@@ -14,15 +16,47 @@ import java.util.Map;
 final class Views {
     private static final int LONGEST_TEXT = 2_000;
 
+    /** The tab of each section that shares one with others, so that all tabs fit into one row. */
+    private static final Map<String, String> TABS = Map.of(
+            "in-doubt", "Transactions",
+            "reservations", "Transactions",
+            "outside", "Transactions",
+            "saga-versions", "Sagas",
+            "backlog", "Messages",
+            "workers", "Ids",
+            "ranges", "Ids");
+
     private Views() {}
 
     static Map<String, Object> section(String name, Section section) {
         return Map.of(
                 "name", name,
                 "title", section.title(),
+                "tab", tab(section),
                 "columns", section.columns(),
                 "filters", section.filters().stream().map(Views::filter).toList(),
                 "actions", section.actions().stream().map(Views::action).toList());
+    }
+
+    private static String tab(Section section) {
+        return section instanceof LockSection ? "Locks" : TABS.getOrDefault(section.name(), section.title());
+    }
+
+    static Map<String, Object> trouble(Trouble trouble) {
+        return Map.of("count", trouble.count(), "groups", trouble.groups().stream().map(Views::group).toList());
+    }
+
+    private static Map<String, Object> group(Trouble.Group group) {
+        Instant since = group.since();
+        return Map.of(
+                "cause", text(group.cause()),
+                "count", group.count(),
+                "example", group.example(),
+                "since", since == null ? "" : since,
+                "detail", text(group.detail()),
+                "filters", group.filters(),
+                "retry", group.mayRetry(),
+                "waiting", group.othersWaiting());
     }
 
     private static Map<String, Object> filter(Section.Filter filter) {
@@ -60,10 +94,6 @@ final class Views {
         view.put("actions", row.actions());
         view.put("result", row.allowsResult());
         view.put("trouble", text(row.trouble()));
-        Instant since = row.since();
-        if (since != null) {
-            view.put("since", value(since));
-        }
         return view;
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.jdbc.internal.EmbeddedFiles;
@@ -100,6 +101,11 @@ public final class OutsideSqlLog implements LogAccess {
     @Override
     public List<TxnEntry> scan(Scan scan) {
         return call(false, log -> log.scan(scan));
+    }
+
+    @Override
+    public List<StuckTransactions> stuck() {
+        return call(false, LogAccess::stuck);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Setting;
@@ -117,6 +118,11 @@ public record SqlLogAccess(LogDatabase database, Table log, boolean hasFacts, Lo
         } catch (UnreadableEntryException | IllegalArgumentException e) { // one damaged row must not hide the others
             return TxnEntry.of(status, String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public List<StuckTransactions> stuck() {
+        return database.ask("count of transactions", new StuckCounts(log)::count);
     }
 
     @Override

@@ -1,0 +1,50 @@
+package io.coordkit.txn.internal;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The items that need an operator for the same reason, such as all messages whose delivery to one destination has
+ * failed. Errors often contain the id of their item, so they are not part of a cause. Immutable.
+ *
+ * @param text states the cause in one sentence, and identifies it
+ * @param subject the participant, the name of the saga, or the destination; empty if there is none
+ * @param oldest the item that has had this cause for the longest time
+ * @param othersWaiting how many further items wait for the subject, although they have not failed
+ */
+public record Cause(String text, Kind kind, String subject, long count, Example oldest, long othersWaiting) {
+    public Cause(String text, Kind kind, String subject, long count, Example oldest) {
+        this(text, kind, subject, count, oldest, 0);
+    }
+
+    /** What the items need. */
+    public enum Kind {
+        /** A repair, and then a retry. */
+        REPAIR,
+        /** A look at each item. A retry of all could do harm. */
+        CHECK,
+        /** A process that works on them. They have not failed. */
+        PROCESS
+    }
+
+    /** @param error its last error, which may contain passwords; empty if it has none */
+    public record Example(String id, Instant since, String error) {}
+
+    /** An admin that lets its database count. The cost grows only with the number of unfinished items. */
+    public interface Source {
+        /** Each item is counted once. Several entries may have the same text. */
+        List<Cause> causes();
+    }
+
+    /** An item from a {@link Source}. */
+    public interface Item {
+        /** Returns the {@link Cause#text}; empty if the item has not failed or stopped. */
+        String cause();
+    }
+
+    /** Adds the items of an entry with the same text. */
+    public Cause plus(Cause other) {
+        Example older = other.oldest.since().isBefore(oldest.since()) ? other.oldest : oldest;
+        return new Cause(text, kind, subject, count + other.count, older, othersWaiting + other.othersWaiting);
+    }
+}

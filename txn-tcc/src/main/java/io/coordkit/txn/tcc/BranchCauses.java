@@ -1,0 +1,65 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.internal.sql.OldestRow;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.tcc.GuardRow.State;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Lets the database count the branches that need attention. It reads the same rows as {@link NotesTable#list}. */
+record BranchCauses(GuardLayout layout) {
+    /** The lines of the notes before the last error. They have only a few different values. */
+    private static final String HEAD =
+            "SUBSTRING(SUBSTRING(notes FROM 1 FOR GREATEST(0, POSITION('error ' IN notes) - 1)) FROM 1 FOR 200)";
+
+    private record Group(String participant, String cause, long count, OldestRow oldest) {}
+
+    /** @param participant empty for all participants of the table */
+    List<Cause> count(Statements sql, Optional<String> participant) throws SQLException {
+        String open = "SELECT participant, state, CASE WHEN deadline_ms < "
+                + layout.dialect().nowMillis() + " - " + BranchAdvice.OVERDUE.toMillis()
+                + " THEN 1 ELSE 0 END AS overdue, "
+                + OldestRow.sortKey("LEAST(updated_ms, deadline_ms)", "gid, ' ', branch") + " AS age"
+                + layout.ifNotes(", " + HEAD + " AS notes") + " FROM " + layout.table() + " WHERE "
+                + (participant.isPresent() ? "participant = ? AND " : "");
+        String columns = "participant, state, overdue" + layout.ifNotes(", notes");
+        List<String> names = participant.stream().toList();
+        List<Group> groups = sql.list(
+                this::group,
+                "SELECT " + columns + ", COUNT(*) AS items, MIN(age) AS oldest FROM (" + open + NotesTable.OPEN
+                        + " UNION ALL " + open + NotesTable.STOPPED + ") b GROUP BY " + columns + " ORDER BY oldest",
+                names,
+                names);
+        List<Cause> causes = new ArrayList<>();
+        for (Group group : groups) {
+            if (!group.cause().isEmpty()) {
+                // Each number of failures is a group, but only the oldest branch of a cause is shown.
+                boolean isFirst = causes.stream().noneMatch(known -> known.text().equals(group.cause()));
+                String[] parts = group.oldest().key().split(" ", 2);
+                BranchKey key = new BranchKey(parts[0], parts[1]);
+                Optional<StoredBranch> branch = isFirst ? new NotesTable(layout).find(sql, key) : Optional.empty();
+                Cause.Example oldest = new Cause.Example(
+                        key.toString(),
+                        group.oldest().time(),
+                        branch.map(StoredBranch::lastError).orElse(""));
+                causes.add(new Cause(group.cause(), Cause.Kind.CHECK, group.participant(), group.count(), oldest));
+            }
+        }
+        return causes;
+    }
+
+    private Group group(ResultSet row) throws SQLException {
+        String participant = row.getString("participant");
+        State state = layout.state(row);
+        return new Group(
+                participant,
+                BranchAdvice.sharedCause(
+                        participant, layout.isOutside(), state, layout.notes(row), row.getInt("overdue") == 1),
+                row.getLong("items"),
+                OldestRow.parse(row.getString("oldest")));
+    }
+}
