@@ -1,7 +1,7 @@
 package io.coordkit.outbox.internal;
 
-import java.time.Duration;
 import io.coordkit.txn.internal.TxnCommands;
+import java.time.Duration;
 import java.time.Instant;
 
 /** What senders and tools know about a message that is no longer repeated, because it seems to kill its process. */

@@ -41,10 +41,4 @@ public record Cause(String text, Kind kind, String subject, long count, Example 
         /** Returns the {@link Cause#text}; empty if the item has not failed or stopped. */
         String cause();
     }
-
-    /** Adds the items of an entry with the same text. */
-    public Cause plus(Cause other) {
-        Example older = other.oldest.since().isBefore(oldest.since()) ? other.oldest : oldest;
-        return new Cause(text, kind, subject, count + other.count, older, othersWaiting + other.othersWaiting);
-    }
 }

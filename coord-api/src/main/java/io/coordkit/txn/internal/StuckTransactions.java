@@ -60,7 +60,8 @@ public record StuckTransactions(String shape, long count, Cause.Example oldest) 
                     .replace(END_OF_NAME, PLAIN_END_OF_NAME)
                     .replaceAll(ERROR, "");
         }
-        return new StuckTransactions(shape, 1, new Cause.Example(entry.gid(), entry.status().decided(), note));
+        return new StuckTransactions(
+                shape, 1, new Cause.Example(entry.gid(), entry.status().decided(), note));
     }
 
     /** Counts the entries of a log that has them in memory. */

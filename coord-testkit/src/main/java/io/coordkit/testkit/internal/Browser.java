@@ -62,6 +62,8 @@ public final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--force-prefers-reduced-motion", // animations would keep a processor busy
                 "--hide-scrollbars",
+                "--no-proxy-server",
+                "--host-resolver-rules=MAP *.test 127.0.0.1", // browsers trust such a name less than localhost
                 "--user-data-dir=" + profile);
         options.setExperimentalOption("browserStartupTimeout", PATIENCE.toMillis());
         if ("root".equals(System.getProperty("user.name"))) {

@@ -150,6 +150,7 @@ class ConsoleRouteTest {
         try (ConfigurableApplicationContext context = start(
                 Application.class,
                 "coordkit.console.read-only=false",
+                "spring.application.name=web-shop",
                 "management.server.address=127.0.0.1",
                 "management.server.port=0",
                 "management.server.base-path=/manage")) {
@@ -167,6 +168,11 @@ class ConsoleRouteTest {
                             "operator",
                             send(request("ada", console + "api/console")).body()))
                     .isEqualTo("ada");
+            assertThat(send(request("ada", console + "api/console")).body()).contains("\"application\":\"web-shop\"");
+            assertThat(field(
+                            "address",
+                            send(request("ada", console + "api/stores")).body()))
+                    .isEqualTo(context.getEnvironment().getProperty("coordkit.locks.uri"));
 
             assertThat(send(release("ada", console, false)).statusCode()).isIn(302, 401, 403);
             assertThat(send(release("ada", console, true).setHeader("Origin", "http://example.org"))

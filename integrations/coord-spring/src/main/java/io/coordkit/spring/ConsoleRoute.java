@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.Sections;
 import io.coordkit.console.internal.web.Answer;
@@ -57,8 +58,13 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
         }
         boolean isReadOnly =
                 properties.bind("coordkit.console.read-only", Boolean.class).orElse(true);
-        handler = SingletonSupplier.of(
-                () -> new ConsoleHandler(Sections.of(parts(beans)), isReadOnly, beans.getBean(Threads.class)));
+        Identity identity = Identity.ofRunning(
+                text(properties, "spring.application.name", ""),
+                () -> beans.getBeanProvider(CoordkitParts.class).stream()
+                        .flatMap(parts -> parts.stores().all().stream())
+                        .toList());
+        handler = SingletonSupplier.of(() ->
+                new ConsoleHandler(identity, Sections.of(parts(beans)), isReadOnly, beans.getBean(Threads.class)));
         setFilter((request, response, others) -> serve((HttpServletRequest) request, (HttpServletResponse) response));
         addUrlPatterns(path + "/*");
         setDispatcherTypes(DispatcherType.REQUEST);

@@ -1,9 +1,11 @@
 package io.coordkit.console;
 
 import io.coordkit.Coordkit;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.Sections;
 import io.coordkit.console.internal.web.ConsoleServer;
+import io.coordkit.internal.Stores;
 import java.io.IOException;
 import java.net.URI;
 
@@ -45,7 +47,8 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     private static CoordConsole start(Coordkit kit, int port, boolean isReadOnly) throws IOException {
-        return new CoordConsole(ConsoleServer.start(Sections.of(LiveParts.of(kit)), port, isReadOnly, null));
+        Identity identity = Identity.ofRunning("", Stores.of(kit)::all);
+        return new CoordConsole(ConsoleServer.start(identity, Sections.of(LiveParts.of(kit)), port, isReadOnly, null));
     }
 
     /**

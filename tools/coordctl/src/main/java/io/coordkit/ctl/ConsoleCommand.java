@@ -1,8 +1,10 @@
 package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.web.ConsoleServer;
+import io.coordkit.internal.StoreUse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +33,10 @@ final class ConsoleCommand implements Subcommand {
             throw new ConfigurationException("There are no settings that begin with coordkit. Name the application's"
                     + " file with --config, or the store with --uri");
         }
+        Identity identity = identity(call);
         CountDownLatch stopped = new CountDownLatch(1);
         var unused = call.closeLater(StopSignal.watch()).received().thenRun(stopped::countDown);
-        try (ConsoleServer server = ConsoleServer.start(sections, port, !actions, call.operator())) {
+        try (ConsoleServer server = ConsoleServer.start(identity, sections, port, !actions, call.operator())) {
             Printer printer = call.printer();
             String address = server.uri().toString();
             printer.text(printer.isJson() ? Values.json(Map.of("uri", address)) : address);
@@ -44,6 +47,26 @@ final class ConsoleCommand implements Subcommand {
         } catch (IOException e) {
             call.message("Port " + port + " cannot be used: " + e.getMessage() + ". Choose another one with --port");
             return Exit.FAILED;
+        }
+    }
+
+    /** The console does not need every part of the settings, so it also starts if one of them is unclear. */
+    private static Identity identity(Invocation call) {
+        String name = name(call);
+        try {
+            List<StoreUse> stores = call.stores();
+            return new Identity(name, "coordctl", () -> stores, "The settings name no store.");
+        } catch (ConfigurationException e) {
+            call.message("The stores are not listed: " + e.getMessage());
+            return new Identity(name, "coordctl", List::of, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String name(Invocation call) {
+        try {
+            return call.application().property("spring.application.name").orElse("");
+        } catch (ConfigurationException unresolved) {
+            return "";
         }
     }
 }

@@ -98,7 +98,7 @@ class InDoubtCommandTest {
                         assertThat(row.cells()).containsEntry("gid", gid).containsEntry("log says", "undecided");
                         assertThat(section.show(row.key())).isPresent();
                     });
-            assertThat(section.needingAttention(9)).isEmpty();
+            assertThat(section.trouble().groups()).isEmpty();
             shop.vote.complete(new BranchReply.Done());
             assertThat(run.get()).isInstanceOf(Outcome.Committed.class);
         }

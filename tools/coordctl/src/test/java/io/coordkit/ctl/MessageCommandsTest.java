@@ -85,9 +85,9 @@ class MessageCommandsTest {
 
             TxnShop.execute(
                     url, "UPDATE coordkit_outbox SET created_ms = created_ms - 3600000 WHERE destination = 'b'");
-            assertThat(section.backlog().needingAttention(1))
+            assertThat(section.trouble().groups())
                     .singleElement()
-                    .satisfies(row -> assertThat(row.key()).isEqualTo("b"));
+                    .satisfies(group -> assertThat(group.cause()).startsWith("No process delivers to 'b'"));
             assertThat(ids(shop, "--older-than=50m")).isEqualTo(sent.subList(4, 6));
             shop.stuck(shop.checkout, "a", "pay");
             DoctorRun.of(shop.settings)

@@ -150,11 +150,6 @@ class OutputTest {
         }
 
         @Override
-        public List<Row> needingAttention(int limit) {
-            return List.of();
-        }
-
-        @Override
         public Optional<Detail> show(String key) {
             return Optional.empty();
         }

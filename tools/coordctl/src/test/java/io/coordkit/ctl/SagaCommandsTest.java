@@ -8,6 +8,7 @@ import io.coordkit.console.internal.Query;
 import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.Sections;
+import io.coordkit.console.internal.Trouble;
 import io.coordkit.saga.SagaState;
 import io.coordkit.testkit.server.Servers;
 import java.nio.file.Path;
@@ -104,8 +105,12 @@ class SagaCommandsTest {
 
             assertThat(sections).map(Section::name).containsExactly("sagas", "saga-versions", "messages", "backlog");
             Section sagas = sections.get(0);
-            assertThat(sagas.needingAttention(5)).map(Row::key).containsExactly("a", "b");
-            assertThat(sections.get(2).needingAttention(5)).map(Row::key).containsExactly(message);
+            assertThat(sagas.trouble().count()).isEqualTo(2);
+            assertThat(shop.ctl("saga", "ls").out()).contains("stopped").doesNotContain("running");
+            assertThat(shop.ctl("saga", "ls", "--output=json").out()).contains("\"state\":\"running\"");
+            assertThat(sections.get(2).trouble().groups())
+                    .map(Trouble.Group::example)
+                    .containsExactly(message);
             String next = sagas.list(new Query(Map.of(), "", 1)).next();
             assertThat(sagas.list(new Query(Map.of(), next, 1)).rows())
                     .map(Row::key)

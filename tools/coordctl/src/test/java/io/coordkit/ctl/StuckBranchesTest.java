@@ -250,7 +250,8 @@ class StuckBranchesTest extends BranchCases {
         assertThat(live.list(new Query(Map.of(), next, 9)).rows())
                 .extracting(row -> row.key())
                 .containsExactly("order/a%2Fb");
-        assertThat(live.needingAttention(9))
+        assertThat(live.trouble().count()).isEqualTo(2);
+        assertThat(live.list(new Query(Map.of("state", "attention"), "", 9)).rows())
                 .hasSize(2)
                 .allMatch(row -> row.actions().isEmpty());
         assertThat(ctl("outside show order/a%2Fb").out()).contains("asks(...) for the log 'default'");

@@ -158,7 +158,7 @@ class TxnActionsTest {
             await(
                     "the second mark",
                     () -> desk(kit).log().find("order-1").orElseThrow().isMarked());
-            assertThat(section.needingAttention(5)).hasSize(1);
+            assertThat(section.trouble().count()).isOne();
             assertThat(section.act(retry).kind()).isEqualTo(Result.Kind.CHANGED);
             assertThat(section.act(new Order("force-commit", "order-1", retry.seen(), "bob", "lost"))
                             .kind())

@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import java.time.Instant;
 import java.util.List;

@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -229,10 +228,7 @@ final class SecondPhase {
     /** Marks the transaction for an operator. It stays unfinished. */
     private void giveUp(TxnBranch branch, int attempt, String why) {
         note(branch, attempt, false, why);
-        String problems = progress.values().stream()
-                .filter(each -> !each.acknowledged())
-                .map(BranchProgress::toString)
-                .collect(Collectors.joining("; "));
+        String problems = BranchProgress.note(progress.values());
         log.error(
                 "Transaction {} branch {} ({}): {} is given up after attempt {}: {}. The decision stands and is kept in"
                         + " the log. {}",

@@ -2,8 +2,6 @@ package io.coordkit.txn.outbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.coordkit.outbox.internal.StoppedMessages;
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.Setting;
 import io.coordkit.internal.sql.Statements;
@@ -13,6 +11,8 @@ import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.jdbc.internal.Session;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.internal.MessageLimits;
+import io.coordkit.outbox.internal.StoppedMessages;
+import io.coordkit.txn.internal.Cause;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -55,7 +55,9 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
             implements Waiting, Cause.Item {
         @Override
         public String cause() {
-            return failures == 0 ? "" : MessageCauses.text(destination, nextAttempt.equals(StoppedMessages.NEXT_ATTEMPT));
+            return failures == 0
+                    ? ""
+                    : MessageCauses.text(destination, nextAttempt.equals(StoppedMessages.NEXT_ATTEMPT));
         }
     }
 

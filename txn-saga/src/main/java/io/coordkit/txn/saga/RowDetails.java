@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
+import io.coordkit.txn.internal.Cause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

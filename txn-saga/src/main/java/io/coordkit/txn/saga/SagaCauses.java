@@ -60,7 +60,9 @@ record SagaCauses(Table table, SagaTable sagas, ProcessTable processes) {
     }
 
     private Cause stopped(Statements sql, Group group) throws SQLException {
-        Optional<SagaRow> oldest = sagas.select(sql, false, " WHERE id = ?", group.oldest().key()).stream()
+        Optional<SagaRow> oldest = sagas
+                .select(sql, false, " WHERE id = ?", group.oldest().key())
+                .stream()
                 .findFirst();
         StepList steps = oldest.map(row -> row.start.steps()).orElse(new StepList(List.of()));
         return new Cause(
@@ -81,7 +83,9 @@ record SagaCauses(Table table, SagaTable sagas, ProcessTable processes) {
     }
 
     private static String text(String name, StepList steps, int number, SagaState state, Attention attention) {
-        String step = number >= 0 && number < steps.size() ? "step '" + steps.get(number).name() + "'" : "a step";
+        String step = number >= 0 && number < steps.size()
+                ? "step '" + steps.get(number).name() + "'"
+                : "a step";
         String saga = "Saga '" + name + "'" + (state.equals(SagaState.COMPENSATING) ? ", while compensating: " : ": ");
         return switch (attention) {
             case NONE -> "";

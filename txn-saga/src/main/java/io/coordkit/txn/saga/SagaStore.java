@@ -16,7 +16,13 @@ import javax.sql.DataSource;
 
 /** The database of the sagas. Thread-safe. */
 record SagaStore(
-        SqlClient client, Lane lane, Dialect dialect, SagaTable sagas, SagaQueues queues, ProcessTable processes, Table table) {
+        SqlClient client,
+        Lane lane,
+        Dialect dialect,
+        SagaTable sagas,
+        SagaQueues queues,
+        ProcessTable processes,
+        Table table) {
     static final String DATABASE = "The database of the sagas";
 
     private static final Repeats AFTER_CONTENTION = Repeats.afterContention(Duration.ofSeconds(5));
@@ -35,7 +41,8 @@ record SagaStore(
                     sql.dialect(),
                     new SagaTable(sql, sagas),
                     new SagaQueues(sql.dialect(), sagas),
-                    new ProcessTable(sql.dialect(), tables.ensure(sql, ProcessTable.NAME, SqlSagas.class)), sagas);
+                    new ProcessTable(sql.dialect(), tables.ensure(sql, ProcessTable.NAME, SqlSagas.class)),
+                    sagas);
         };
         return creates ? client.start(schema, start) : client.inspect(schema, start);
     }

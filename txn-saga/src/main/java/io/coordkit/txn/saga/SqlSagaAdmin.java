@@ -1,6 +1,5 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.SagaAdmin;
@@ -8,6 +7,7 @@ import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.internal.SagaNames;
+import io.coordkit.txn.internal.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

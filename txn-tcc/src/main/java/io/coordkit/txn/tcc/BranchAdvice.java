@@ -53,7 +53,8 @@ final class BranchAdvice {
     }
 
     /** As {@link #problem}, but in words that fit all such branches of the participant. */
-    static String sharedCause(String participant, boolean isOutside, State state, BranchNotes notes, boolean isOverdue) {
+    static String sharedCause(
+            String participant, boolean isOutside, State state, BranchNotes notes, boolean isOverdue) {
         String name = "Branch of '" + participant + "': ";
         if (state.isStopped()) {
             return name + cause(notes.stop, isOutside);

@@ -38,7 +38,8 @@ record BranchCauses(GuardLayout layout) {
         for (Group group : groups) {
             if (!group.cause().isEmpty()) {
                 // Each number of failures is a group, but only the oldest branch of a cause is shown.
-                boolean isFirst = causes.stream().noneMatch(known -> known.text().equals(group.cause()));
+                boolean isFirst =
+                        causes.stream().noneMatch(known -> known.text().equals(group.cause()));
                 String[] parts = group.oldest().key().split(" ", 2);
                 BranchKey key = new BranchKey(parts[0], parts[1]);
                 Optional<StoredBranch> branch = isFirst ? new NotesTable(layout).find(sql, key) : Optional.empty();

@@ -78,14 +78,14 @@ record NotesTable(GuardLayout layout) {
     /** Lists open and stopped branches. */
     List<StoredBranch> list(Statements sql, Optional<String> participant, BranchKey after, int limit)
             throws SQLException {
-        String wanted = " AND (gid > ? OR (gid = ? AND branch > ?))"
-                + (participant.isPresent() ? " AND participant = ?" : "");
+        String wanted =
+                " AND (gid > ? OR (gid = ? AND branch > ?))" + (participant.isPresent() ? " AND participant = ?" : "");
         List<String> values = new ArrayList<>(List.of(after.gid(), after.gid(), after.branch()));
         participant.ifPresent(values::add);
         return sql.list(
                 this::branch,
-                select() + " WHERE " + OPEN + wanted + " UNION ALL " + select()
-                        + " WHERE " + STOPPED + wanted + " ORDER BY gid, branch LIMIT ?",
+                select() + " WHERE " + OPEN + wanted + " UNION ALL " + select() + " WHERE " + STOPPED + wanted
+                        + " ORDER BY gid, branch LIMIT ?",
                 values,
                 values,
                 limit);

@@ -1,6 +1,5 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
@@ -14,6 +13,7 @@ import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.GuardRow.State;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.GuardRow.State;

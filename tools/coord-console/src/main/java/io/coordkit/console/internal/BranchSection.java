@@ -1,12 +1,12 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.Secrets;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.internal.BranchAdmins;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.Comparator;

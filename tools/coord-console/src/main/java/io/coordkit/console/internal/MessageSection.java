@@ -1,15 +1,15 @@
 package io.coordkit.console.internal;
 
-import java.util.Map;
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Secrets;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -86,7 +86,8 @@ public final class MessageSection implements Section {
     @Override
     public Trouble trouble() {
         if (!(admin.get() instanceof Cause.Source source)) {
-            return Trouble.byReading(this::list, row -> "The delivery to '" + row.cells().get("destination") + "' has failed");
+            return Trouble.byReading(
+                    this::list, row -> "The delivery to '" + row.cells().get("destination") + "' has failed");
         }
         return Trouble.of(
                 source.causes(),

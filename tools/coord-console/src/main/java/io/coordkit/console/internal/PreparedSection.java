@@ -198,7 +198,9 @@ public final class PreparedSection implements Section {
                 all().stream().map(Detail::row),
                 row -> "Database '" + row.cells().get("database") + "' "
                         + (row.seen().isEmpty() ? "cannot be read" : "keeps a branch prepared. Log: " + row.seen()),
-                row -> row.seen().isEmpty() ? row.trouble() : String.valueOf(row.cells().get("what to do")));
+                row -> row.seen().isEmpty()
+                        ? row.trouble()
+                        : String.valueOf(row.cells().get("what to do")));
     }
 
     @Override

@@ -1,15 +1,14 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.Secrets;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

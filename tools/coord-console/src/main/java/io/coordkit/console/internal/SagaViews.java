@@ -114,7 +114,9 @@ final class SagaViews {
                         new Detail.Part(
                                 "steps",
                                 OF_STEPS,
-                                saga.steps().stream().map(step -> step(saga, step)).toList()),
+                                saga.steps().stream()
+                                        .map(step -> step(saga, step))
+                                        .toList()),
                         new Detail.Part(
                                 "changes",
                                 OF_CHANGES,

@@ -1,7 +1,7 @@
 package io.coordkit.console.internal;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**

@@ -1,16 +1,15 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The decided transactions of TCC and two-phase commit, from one log or several. Thread-safe. */

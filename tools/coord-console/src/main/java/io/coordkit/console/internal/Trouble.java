@@ -2,7 +2,6 @@ package io.coordkit.console.internal;
 
 import io.coordkit.txn.internal.Cause;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param groups the oldest first
  */
 public record Trouble(long count, List<Group> groups) {
+    private static final Comparator<Group> OLDEST_FIRST =
+            Comparator.comparing(Group::since, Comparator.nullsLast(Comparator.naturalOrder()));
+
     public static final Trouble NONE = new Trouble(0, List.of());
 
     /**
@@ -39,12 +41,23 @@ public record Trouble(long count, List<Group> groups) {
             String detail,
             Map<String, String> filters,
             boolean mayRetry,
-            long othersWaiting) {}
+            long othersWaiting) {
+        private Group plus(Group other) {
+            Group old = OLDEST_FIRST.compare(other, this) < 0 ? other : this;
+            return new Group(
+                    cause,
+                    count + other.count,
+                    old.example,
+                    old.since,
+                    old.detail,
+                    filters,
+                    mayRetry,
+                    othersWaiting + other.othersWaiting);
+        }
+    }
 
     public Trouble {
-        groups = groups.stream()
-                .sorted(Comparator.comparing(Group::since, Comparator.nullsLast(Comparator.naturalOrder())))
-                .toList();
+        groups = groups.stream().sorted(OLDEST_FIRST).toList();
     }
 
     /** For a store that counts each item once. */
@@ -53,21 +66,21 @@ public record Trouble(long count, List<Group> groups) {
     }
 
     static Trouble of(long count, List<Cause> causes, Function<Cause, Map<String, String>> filters) {
-        Map<String, Cause> byText = new LinkedHashMap<>();
-        causes.forEach(cause -> byText.merge(cause.text(), cause, Cause::plus));
-        return new Trouble(
-                count,
-                byText.values().stream()
-                        .map(cause -> new Group(
-                                cause.text(),
-                                cause.count(),
-                                cause.oldest().id(),
-                                cause.oldest().since(),
-                                cause.oldest().error(),
-                                filters.apply(cause),
-                                cause.kind() == Cause.Kind.REPAIR,
-                                cause.othersWaiting()))
-                        .toList());
+        Map<String, Group> byText = new LinkedHashMap<>();
+        for (Cause cause : causes) {
+            Cause.Example oldest = cause.oldest();
+            Group group = new Group(
+                    cause.text(),
+                    cause.count(),
+                    oldest.id(),
+                    oldest.since(),
+                    oldest.error(),
+                    filters.apply(cause),
+                    cause.kind() == Cause.Kind.REPAIR,
+                    cause.othersWaiting());
+            byText.merge(cause.text(), group, Group::plus);
+        }
+        return new Trouble(count, List.copyOf(byText.values()));
     }
 
     /** Returns the filters for exactly the items of a cause. The one for its subject lets the store read fewer rows. */
@@ -79,31 +92,32 @@ public record Trouble(long count, List<Group> groups) {
         return filters;
     }
 
-    /** Counts rows that fit into memory. Those without trouble are left out. */
+    /** Counts the rows that have trouble. It keeps only the oldest row of each cause. */
     public static Trouble ofRows(Stream<Row> rows, Function<Row, String> cause, Function<Row, String> detail) {
-        Map<String, List<Row>> byCause = new LinkedHashMap<>();
+        return ofRows(rows, cause, detail, Map.of());
+    }
+
+    private static Trouble ofRows(
+            Stream<Row> rows, Function<Row, String> cause, Function<Row, String> detail, Map<String, String> filters) {
+        Map<String, Group> byCause = new LinkedHashMap<>();
         rows.filter(row -> !row.trouble().isEmpty())
-                .sorted(Comparator.comparing(Row::since, Comparator.nullsLast(Comparator.naturalOrder())))
-                .forEach(row -> byCause.computeIfAbsent(cause.apply(row), any -> new ArrayList<>())
-                        .add(row));
-        List<Group> groups = new ArrayList<>();
-        byCause.forEach((text, same) -> {
-            Row first = same.get(0);
-            groups.add(
-                    new Group(text, same.size(), first.key(), first.since(), detail.apply(first), Map.of(), false, 0));
-        });
+                .map(row ->
+                        new Group(cause.apply(row), 1, row.key(), row.since(), detail.apply(row), filters, false, 0))
+                .forEach(one -> byCause.merge(one.cause(), one, Group::plus));
+        List<Group> groups = List.copyOf(byCause.values());
         return new Trouble(groups.stream().mapToLong(Group::count).sum(), groups);
     }
 
     /** Reads all items that need attention. An admin that the application has wrapped is no {@link Cause.Source}. */
     static Trouble byReading(Function<Query, Page> list, Function<Row, String> cause) {
-        List<Row> rows = new ArrayList<>();
-        String after = "";
-        do {
-            Page page = list.apply(new Query(Map.of("state", "attention"), after, Query.MOST_ROWS));
-            rows.addAll(page.rows());
-            after = page.next();
-        } while (!after.isEmpty());
-        return ofRows(rows.stream(), cause, Row::trouble);
+        Map<String, String> filters = Map.of("state", "attention");
+        Function<String, Page> after = position -> list.apply(new Query(filters, position, Query.MOST_ROWS));
+        Page end = new Page(List.of(), "");
+        Stream<Row> rows = Stream.iterate(
+                        after.apply(""),
+                        page -> !page.equals(end),
+                        page -> page.next().isEmpty() ? end : after.apply(page.next()))
+                .flatMap(page -> page.rows().stream());
+        return ofRows(rows, cause, Row::trouble, filters);
     }
 }

@@ -5,10 +5,10 @@ import static io.coordkit.txn.TxnState.ABORTING;
 import static io.coordkit.txn.TxnState.COMMITTED;
 import static io.coordkit.txn.TxnState.COMMITTING;
 
-import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
 import java.time.Duration;
@@ -136,7 +136,8 @@ final class TxnPages {
     private boolean hasCause(TxnEntry entry) {
         return query.filter(Query.CAUSE)
                 .map(text -> entry.needsOperator()
-                        && StuckTransactions.of(entry).causes().stream().anyMatch(cause -> cause.text().equals(text)))
+                        && StuckTransactions.of(entry).causes().stream()
+                                .anyMatch(cause -> cause.text().equals(text)))
                 .orElse(true);
     }
 

@@ -1,8 +1,8 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.Decision;

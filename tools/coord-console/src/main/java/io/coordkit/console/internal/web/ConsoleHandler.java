@@ -1,9 +1,9 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.Detail;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.Page;
 import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
@@ -26,14 +26,21 @@ public final class ConsoleHandler {
     private static final int PAGE_ROWS = 50;
 
     private final Map<String, SectionCalls> sections = new LinkedHashMap<>();
+    private final Identity identity;
     private final boolean isReadOnly;
 
     /** @param threads those on which the sections are called */
-    public ConsoleHandler(List<? extends Section> sections, boolean isReadOnly, Threads threads) {
-        this(sections, isReadOnly, threads, STORE_LIMIT);
+    public ConsoleHandler(Identity identity, List<? extends Section> sections, boolean isReadOnly, Threads threads) {
+        this(identity, sections, isReadOnly, threads, STORE_LIMIT);
     }
 
-    ConsoleHandler(List<? extends Section> sections, boolean isReadOnly, Threads threads, Duration storeLimit) {
+    ConsoleHandler(
+            Identity identity,
+            List<? extends Section> sections,
+            boolean isReadOnly,
+            Threads threads,
+            Duration storeLimit) {
+        this.identity = identity;
         this.isReadOnly = isReadOnly;
         for (Section section : sections) {
             String name = section.name();
@@ -64,6 +71,7 @@ public final class ConsoleHandler {
     private Map<String, Object> data(Request request, Map<String, String> parameters) {
         return switch (request.path().substring(API.length())) {
             case "console" -> console(request);
+            case "stores" -> Views.stores(identity);
             case "attention" -> attention(section(parameters));
             case "rows" -> rows(section(parameters), parameters);
             case "row" -> row(section(parameters), parameters.getOrDefault("key", ""));
@@ -85,6 +93,8 @@ public final class ConsoleHandler {
                 .map(entry -> Views.section(entry.getKey(), entry.getValue().section()))
                 .toList();
         return Map.of(
+                "application", Views.text(identity.application()),
+                "process", identity.process(),
                 "sections", views,
                 "readOnly", isReadOnly,
                 "operator", Objects.requireNonNullElse(request.operator(), ""),

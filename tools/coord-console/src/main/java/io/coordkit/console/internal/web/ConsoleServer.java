@@ -2,6 +2,7 @@ package io.coordkit.console.internal.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.Section;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Threads;
@@ -61,10 +62,14 @@ public final class ConsoleServer implements AutoCloseable {
      * @throws IOException if the port is in use
      */
     public static ConsoleServer start(
-            List<? extends Section> sections, int port, boolean isReadOnly, @Nullable String operator)
+            Identity identity,
+            List<? extends Section> sections,
+            int port,
+            boolean isReadOnly,
+            @Nullable String operator)
             throws IOException {
         Threads threads = Threads.ofOpener();
-        ConsoleHandler handler = new ConsoleHandler(sections, isReadOnly, threads);
+        ConsoleHandler handler = new ConsoleHandler(identity, sections, isReadOnly, threads);
         TransferThreads.configureTheJdk();
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         HttpServer server = HttpServer.create(new InetSocketAddress(loopback, port), 0);
@@ -117,7 +122,10 @@ public final class ConsoleServer implements AutoCloseable {
                 operator,
                 Map.of());
         if (!LOCAL_HOST.matcher(host).matches()) {
-            return Answer.error(403, "The header Host must be 127.0.0.1 or localhost. A proxy must send its own name in X-Forwarded-Host");
+            return Answer.error(
+                    403,
+                    "The header Host must be 127.0.0.1 or localhost. A proxy must send its own name in the header"
+                            + " X-Forwarded-Host, and not in Host");
         }
         if (request.path().startsWith(ConsoleHandler.API) && !hasToken(request)) {
             return Answer.error(
@@ -128,7 +136,8 @@ public final class ConsoleServer implements AutoCloseable {
 
     /** Scripts may send the token as a bearer token. */
     private boolean hasToken(Request request) {
-        return access.admits("Bearer " + request.header("X-Coordkit-Token")) || access.admits(request.header("Authorization"));
+        return access.admits("Bearer " + request.header("X-Coordkit-Token"))
+                || access.admits(request.header("Authorization"));
     }
 
     /** Closes all connections. Actions that have begun are finished. Idempotent. */

@@ -1,11 +1,13 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.console.internal.LockSection;
-import io.coordkit.console.internal.Trouble;
 import io.coordkit.console.internal.Detail;
+import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.LockSection;
 import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.Trouble;
 import io.coordkit.internal.Secrets;
+import io.coordkit.internal.StoreUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -42,8 +44,24 @@ final class Views {
         return section instanceof LockSection ? "Locks" : TABS.getOrDefault(section.name(), section.title());
     }
 
+    static Map<String, Object> stores(Identity identity) {
+        return Map.of(
+                "stores",
+                identity.stores().get().stream().map(Views::store).toList(),
+                "whyNone",
+                text(identity.whyNone()));
+    }
+
+    private static Map<String, Object> store(StoreUse store) {
+        return Map.of("part", store.part(), "address", text(store.address()), "data", text(store.data()));
+    }
+
     static Map<String, Object> trouble(Trouble trouble) {
-        return Map.of("count", trouble.count(), "groups", trouble.groups().stream().map(Views::group).toList());
+        return Map.of(
+                "count",
+                trouble.count(),
+                "groups",
+                trouble.groups().stream().map(Views::group).toList());
     }
 
     private static Map<String, Object> group(Trouble.Group group) {

@@ -37,8 +37,8 @@ class ConsoleHandlerTest {
         fine.put("p1", "post", 1, Duration.ZERO);
         CompletableFuture<Boolean> repaired = new CompletableFuture<>();
         hanging.before = repaired::join;
-        ConsoleHandler handler =
-                new ConsoleHandler(List.of(hanging, fine), true, Threads.ofOpener(), Duration.ofMillis(20));
+        ConsoleHandler handler = new ConsoleHandler(
+                Parcels.OWNER, List.of(hanging, fine), true, Threads.ofOpener(), Duration.ofMillis(20));
         Duration patience = Duration.ofMinutes(1);
         try {
             assertThat(rows(handler, "parcels")).contains("did not answer");
@@ -57,7 +57,8 @@ class ConsoleHandlerTest {
 
     @Test
     void damagedRequests_areAnswered_andNeverFailTheServer() {
-        ConsoleHandler handler = new ConsoleHandler(List.of(new Parcels("parcels")), false, Threads.ofOpener());
+        ConsoleHandler handler =
+                new ConsoleHandler(Parcels.OWNER, List.of(new Parcels("parcels")), false, Threads.ofOpener());
         byte[] whole =
                 "{\"action\":\"drop\",\"reason\":\"x\",\"items\":[{\"key\":\"\",\"seen\":\"\"}]}".getBytes(UTF_8);
         Random random = new Random(1);

@@ -2,13 +2,11 @@ package io.coordkit.console.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.BackendUnreachableException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.console.CoordConsole;
 import io.coordkit.console.internal.Order;
 import io.coordkit.console.internal.SagaSection;
-import io.coordkit.console.internal.Section;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
@@ -16,92 +14,25 @@ import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
-import io.coordkit.testkit.internal.Browser;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /** An operator uses the page in Chromium. */
-class ConsolePageTest {
+class ConsolePageTest extends InBrowser {
     private static final Duration FINE = Duration.ZERO;
     private static final String MARKUP = "<img src=x onerror=alert(1)>&#?";
 
-    @TempDir
-    private static Path profile = Path.of("unset");
-
-    private static @Nullable Browser shared;
-
-    private final Browser browser = browser();
     private final Parcels parcels = new Parcels("parcels");
-    private @Nullable ConsoleServer server;
-
-    private static Browser browser() {
-        if (shared == null) {
-            shared = Browser.start(profile);
-        }
-        return shared;
-    }
-
-    @AfterEach
-    void leaveThePage() {
-        browser.open("about:blank");
-        if (server != null) {
-            server.close();
-        }
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (shared != null) {
-            shared.close();
-        }
-    }
-
-    private void open(Section... sections) throws IOException {
-        server = ConsoleServer.start(List.of(sections), 0, false, "ada");
-        browser.open(server.uri().toString());
-        browser.await("#mode", "Actions allowed");
-    }
-
-    /** Clicks in one step inside the page, which may draw the element again at any moment. */
-    private void click(String selector, String words) {
-        Patiently.await("a click on '" + words + "' in " + selector, Shop.PATIENCE, () -> {
-            browser.await(selector, words);
-            return browser.run("""
-                    const found = [...document.querySelectorAll(arguments[0])]
-                      .find(each => each.innerText.includes(arguments[1]));
-                    found?.focus();
-                    found?.click();
-                    return Boolean(found);""", selector, words).equals(true);
-        });
-    }
-
-    private Object texts(String selector) {
-        return browser.run("return [...document.querySelectorAll(arguments[0])].map(each => each.innerText)", selector);
-    }
-
-    /** Also checks that the page fits on a phone. */
-    private void pictures(String name, int height) throws IOException {
-        browser.preferDark(true);
-        browser.picture(Path.of("target", name + "-phone.png"), 390, 844);
-        browser.preferDark(false);
-        browser.picture(Path.of("target", name + ".png"), 1200, height);
-    }
 
     @Test
     void operator_retriesAllThatWaitForOneParticipant_andReleasesALock() throws Exception {
@@ -112,9 +43,8 @@ class ConsolePageTest {
             shop.order("order-4712", "payment");
             shop.order("order-4715", "inventory");
             browser.open(console.uri().toString());
-            browser.await("#stores", "3 to resolve");
-            browser.await("#stores [data-section=locks]", "fine");
-            pictures("console", 500);
+            browser.await("#states", "3 to resolve");
+            browser.await("#states [data-section=locks]", "fine");
 
             click("#attention a", "order-4712");
             browser.await(".part", "Connection refused");
@@ -152,12 +82,6 @@ class ConsolePageTest {
         }
     }
 
-    /** Closes the dialog after an action, and waits until the view is drawn again. */
-    private void close() {
-        browser.press(Keys.ESCAPE);
-        browser.await("#view h2:focus", "");
-    }
-
     @Test
     void readOnlyConsole_offersNoActions_andKeepsItsTokenInOneTab() throws Exception {
         try (Shop shop = new Shop();
@@ -172,30 +96,6 @@ class ConsolePageTest {
 
             browser.openTab("http://" + console.uri().getAuthority());
             browser.await("#notice", "The token is missing");
-        }
-    }
-
-    @Test
-    void attention_isOldestFirst_andStoresThatAreDownHideNothing() throws Exception {
-        Parcels letters = new Parcels("letters");
-        Parcels down = new Parcels("down");
-        Parcels hanging = new Parcels("hanging");
-        parcels.put("middle", "post", 1, Duration.ofHours(2));
-        letters.put("new", "post", 1, Duration.ofMinutes(30));
-        letters.put("old", "post", 1, Duration.ofDays(3));
-        down.before = () -> {
-            throw new BackendUnreachableException("Connection refused", new IOException());
-        };
-        CompletableFuture<Boolean> end = new CompletableFuture<>();
-        hanging.before = end::join;
-        try {
-            open(hanging, down, parcels, letters);
-            browser.await("#attention li:nth-child(3)", "new");
-            assertThat(texts("#attention a")).isEqualTo(List.of("old", "middle", "new"));
-            browser.await("#attention .age", "3 d");
-            browser.await("[data-section=down]", "Connection refused");
-        } finally {
-            end.complete(true);
         }
     }
 

@@ -32,7 +32,7 @@ class ConsoleServerTest {
     private static final String RESEND = order("resend", "repaired", ITEM);
 
     private final Parcels parcels = new Parcels("parcels");
-    private final ConsoleServer server = ConsoleServer.start(List.of(parcels), 0, false, null);
+    private final ConsoleServer server = ConsoleServer.start(Parcels.OWNER, List.of(parcels), 0, false, null);
 
     ConsoleServerTest() throws IOException {
         parcels.put("p1", "post", 1, Duration.ZERO);
@@ -93,12 +93,12 @@ class ConsoleServerTest {
 
     @Test
     void eachServer_listensOnLoopback_withItsOwnToken() throws IOException {
-        try (ConsoleServer other = ConsoleServer.start(List.of(), 0, true, null)) {
+        try (ConsoleServer other = ConsoleServer.start(Parcels.OWNER, List.of(), 0, true, null)) {
             assertThat(other.uri().toString()).matches("http://127\\.0\\.0\\.1:\\d+/#token=\\p{XDigit}{48}");
             String token = other.uri().getFragment().replace("token=", "Bearer ");
             assertRefused(403, send("GET", ROWS, "", "Authorization=" + token));
         }
-        assertThatThrownBy(() -> ConsoleServer.start(List.of(), server.port(), true, null))
+        assertThatThrownBy(() -> ConsoleServer.start(Parcels.OWNER, List.of(), server.port(), true, null))
                 .isInstanceOf(IOException.class);
     }
 
@@ -113,6 +113,9 @@ class ConsoleServerTest {
     @ValueSource(
             strings = {
                 "Authorization=",
+                "Authorization=Basic YWRhOmFkYQ==;X-Coordkit-Token=wrong",
+                "Host=example.org;X-Forwarded-Host=localhost;Origin=http://localhost",
+                "X-Forwarded-Host=ops.test;Origin=http://example.org",
                 "Host=example.org;Origin=http://example.org",
                 "Host=localhost.example.org;Origin=http://localhost.example.org",
                 "Origin=http://example.org",
@@ -152,7 +155,7 @@ class ConsoleServerTest {
 
     @Test
     void readOnlyConsole_refusesActions() throws IOException {
-        try (ConsoleServer readOnly = ConsoleServer.start(List.of(parcels), 0, true, null)) {
+        try (ConsoleServer readOnly = ConsoleServer.start(Parcels.OWNER, List.of(parcels), 0, true, null)) {
             assertRefused(403, send(readOnly, "POST", ACT, RESEND));
             assertThat(send(readOnly, "GET", ROWS, "")).contains("p1");
         }
@@ -210,7 +213,7 @@ class ConsoleServerTest {
 
     @Test
     void knownOperator_cannotGiveAnotherName() throws IOException {
-        try (ConsoleServer named = ConsoleServer.start(List.of(parcels), 0, false, "bob")) {
+        try (ConsoleServer named = ConsoleServer.start(Parcels.OWNER, List.of(parcels), 0, false, "bob")) {
             send(named, "POST", ACT, RESEND);
         }
         assertThat(parcels.done).containsExactly(new Order("resend", "p1", "v1", "bob", "repaired"));

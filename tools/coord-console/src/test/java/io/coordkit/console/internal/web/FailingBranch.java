@@ -25,7 +25,6 @@ import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +42,12 @@ final class FailingBranch implements OutsideSteps<String, String>, AutoCloseable
     private final GuardedParticipant participant;
 
     FailingBranch(boolean isOutside, Operation failing) {
+        this(Servers.shared().h2().createDatabase(Shop.newName()), isOutside, failing);
+    }
+
+    FailingBranch(String database, boolean isOutside, Operation failing) {
         this.failing = failing;
-        pool.setJdbcUrl(Servers.shared()
-                .h2()
-                .createDatabase("branch_" + UUID.randomUUID().toString().substring(0, 8)));
+        pool.setJdbcUrl(database);
         TccSteps<String, String> local = TccSteps.of(
                 (step, order) -> reserve(),
                 (step, order, id) -> end(CONFIRM, id),

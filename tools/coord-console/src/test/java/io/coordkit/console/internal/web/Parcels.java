@@ -1,12 +1,14 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.Detail;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.Order;
 import io.coordkit.console.internal.Page;
 import io.coordkit.console.internal.Query;
 import io.coordkit.console.internal.Result;
 import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.Trouble;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A kind of item of which the console knows nothing. Thread-safe. */
 final class Parcels implements Section {
+    static final Identity OWNER = new Identity("post office", "a test", List::of, "There are no stores.");
+
     final List<Order> done = new CopyOnWriteArrayList<>();
 
     /** Runs before each request, and may throw or block. */
@@ -87,12 +91,9 @@ final class Parcels implements Section {
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
+    public Trouble trouble() {
         before.run();
-        return rows.values().stream()
-                .filter(row -> !row.trouble().isEmpty())
-                .limit(limit)
-                .toList();
+        return Trouble.ofRows(rows.values().stream(), Row::trouble, Row::trouble);
     }
 
     @Override

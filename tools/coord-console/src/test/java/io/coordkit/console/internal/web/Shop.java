@@ -1,63 +1,134 @@
 package io.coordkit.console.internal.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaDetails;
+import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.net.ConnectException;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An application with locks, ids and transactions, whose participants cannot confirm until they are repaired. */
+/** An application with all parts. Its participants, steps and destinations fail until they are repaired. */
 final class Shop implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     final Set<String> repaired = ConcurrentHashMap.newKeySet();
+    final String database;
     final Coordkit kit;
 
+    /** The beginning of each failure's message. */
+    volatile String error = "Connection refused";
+
+    private final Saga<String> checkout = Saga.named("checkout", 1, Codec.text())
+            .then(SagaStep.<String>local("pay", (step, failing) -> work("pay", failing)))
+            .then(SagaStep.<String>local("ship", (step, failing) -> work("ship", failing)));
+
     Shop() {
-        String database = Servers.shared().h2().createDatabase("shop");
+        this(Servers.shared().h2().createDatabase(newName()));
+    }
+
+    Shop(String database) {
+        this.database = database;
         repaired.add("orders");
-        kit = Coordkit.open(CoordkitConfig.fromMap(Map.of(
-                        "coordkit.locks.uri", "memory:" + UUID.randomUUID(),
-                        "coordkit.locks.ttl", "PT5M",
-                        "coordkit.ids.order.type", "segment",
-                        "coordkit.ids.order.store", database,
-                        "coordkit.tcc.log", database,
-                        "coordkit.tcc.max-attempts", "2",
-                        "coordkit.tcc.participants.orders", "app:orders",
-                        "coordkit.tcc.participants.inventory", "app:inventory",
-                        "coordkit.tcc.participants.payment", "app:payment"))
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "coordkit.locks.uri", "memory:" + newName(),
+                "coordkit.locks.ttl", "PT5M",
+                "coordkit.ids.order.type", "segment",
+                "coordkit.ids.order.store", database,
+                "coordkit.tcc.log", database,
+                "coordkit.tcc.max-attempts", "2",
+                "coordkit.tcc.participants.orders", "app:orders",
+                "coordkit.tcc.participants.inventory", "app:inventory",
+                "coordkit.tcc.participants.payment", "app:payment"));
+        settings.putAll(Map.of(
+                "coordkit.sagas.database", database,
+                "coordkit.sagas.max-attempts", "1",
+                "coordkit.outbox.database", database,
+                "coordkit.outbox.retry-first", "P1D",
+                "coordkit.outbox.retry-max", "P1D"));
+        kit = Patiently.open(() -> Coordkit.open(CoordkitConfig.fromMap(settings)
                 .withClients(Map.of(
                         "orders", participant("orders"),
                         "inventory", participant("inventory"),
-                        "payment", participant("payment"))));
+                        "payment", participant("payment")))));
+        kit.sagas().register(checkout);
+        kit.outbox().deliverTo("mail", message -> work("mail", "mail"));
+        kit.outbox().deliverTo("sms", message -> work("sms", "sms"));
+    }
+
+    static String newName() {
+        return "shop_" + UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    private void work(String name, String failing) throws ConnectException {
+        if (name.equals(failing) && !repaired.contains(name)) {
+            throw new ConnectException(error);
+        }
     }
 
     private BranchEndpoint participant(String name) {
         return call -> call.operation() == Operation.TRY || repaired.contains(name)
                 ? CompletableFuture.completedFuture(new BranchReply.Done())
-                : CompletableFuture.failedFuture(new ConnectException("Connection refused"));
+                : CompletableFuture.failedFuture(new ConnectException(error + " for " + call.gid()));
     }
 
     /** Runs a transaction, and waits until it needs attention. */
-    void order(String gid, String participant) throws InterruptedException {
+    void order(String gid, String... participants) throws InterruptedException {
         kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> {
             tx.enlist("orders", new byte[24]);
-            return tx.enlist(participant, new byte[40]);
+            for (String participant : participants) {
+                tx.enlist(participant, new byte[40]);
+            }
+            return gid;
         });
         Patiently.await(
                 "the coordinator gives up",
                 PATIENCE,
                 () -> kit.tcc().admin().needingAttention(100).stream()
                         .anyMatch(status -> status.gid().equals(gid)));
+    }
+
+    /** Starts a saga, and waits until it has stopped in this step. */
+    void checkout(String id, String step) {
+        var unused = kit.sagas().start(checkout, id, step);
+        Patiently.await(
+                "the saga stops",
+                PATIENCE,
+                () -> kit.sagas()
+                        .admin()
+                        .show(id)
+                        .filter(SagaDetails::needsAttention)
+                        .isPresent());
+    }
+
+    /** Sends a message, and returns its id when its delivery has failed. */
+    String message(String destination, String key) throws SQLException {
+        String id = kit.outbox()
+                .inTransaction(connection -> kit.outbox().send(connection, destination, key, key.getBytes(UTF_8)));
+        Patiently.await(
+                "the delivery fails",
+                PATIENCE,
+                () -> kit.outbox()
+                        .admin()
+                        .show(id)
+                        .filter(each -> each.failures() == 1 && !each.isBeingDelivered())
+                        .isPresent());
+        return id;
     }
 
     @Override

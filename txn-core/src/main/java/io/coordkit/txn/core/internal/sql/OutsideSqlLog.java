@@ -1,6 +1,5 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.jdbc.internal.EmbeddedFiles;
@@ -14,6 +13,7 @@ import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import java.sql.SQLException;
 import java.time.Duration;

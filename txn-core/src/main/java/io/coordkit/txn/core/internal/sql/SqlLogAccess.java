@@ -1,6 +1,5 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Setting;
@@ -12,6 +11,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
 import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.UnreadableEntryException;

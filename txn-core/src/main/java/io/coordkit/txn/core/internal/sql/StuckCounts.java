@@ -38,7 +38,10 @@ record StuckCounts(Table log) {
             // Each number of attempts is a shape, but only the note of the oldest transaction of a cause is shown.
             if (causes.addAll(counted.causes().stream().map(Cause::text).toList())) {
                 String query = "SELECT note FROM " + log + " WHERE gid = ?";
-                counted = with(group, sql.first(row -> row.getString(1), query, group.oldest().key()).orElse(""));
+                counted = with(
+                        group,
+                        sql.first(row -> row.getString(1), query, group.oldest().key())
+                                .orElse(""));
             }
             stuck.add(counted);
         }

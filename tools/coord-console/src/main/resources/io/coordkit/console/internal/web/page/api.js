@@ -1,5 +1,8 @@
 const TOKEN = 'coordkit-token';
 
+/** The page's address may contain the login for a proxy, and fetch refuses such an address. */
+const PAGE = location.origin + location.pathname;
+
 /** Moves the token from the address to the storage of this tab, which pages of other ports cannot read. */
 export function takeToken() {
   const token = new URLSearchParams(location.hash.slice(1)).get('token');
@@ -24,13 +27,13 @@ export async function post(path, parameters, body) {
 /** Returns the JSON of the answer, or throws an error with a message for the operator. */
 async function send(path, parameters, options) {
   const token = sessionStorage.getItem(TOKEN);
-  const response = await fetch(`api/${path}?${new URLSearchParams(parameters)}`, {
+  const response = await fetch(new URL(`api/${path}?${new URLSearchParams(parameters)}`, PAGE), {
     ...options,
     redirect: 'manual',
     headers: {
       ...options.headers,
       'X-Requested-With': 'XMLHttpRequest', // so Spring Security does not return here after a login
-      ...token && {Authorization: `Bearer ${token}`},
+      ...token && {'X-Coordkit-Token': token}, // Authorization is left to the login of a proxy
     },
   }).catch(() => {
     throw new Error('The console does not answer. Is its process still running?');

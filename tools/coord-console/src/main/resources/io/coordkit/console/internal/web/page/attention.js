@@ -1,10 +1,11 @@
-// What needs attention. Each section is asked separately, so a store that is down hides no other one.
-import {actionButtons, ask, bulkActions} from './actions.js';
+// The overview. Each section is asked separately, so a store that is down hides no other one.
+import {askForAll, bulkActions} from './actions.js';
 import {get} from './api.js';
 import {button, element, fill, link, quiet, title} from './dom.js';
-import {count, text, value} from './values.js';
+import {storesPanel} from './stores.js';
+import {age, count, text} from './values.js';
 
-/** The last answer of each section: rows and more, or error. */
+/** The last answer of each section: count and groups, or error. */
 const answers = new Map();
 const asking = new Map();
 
@@ -12,7 +13,7 @@ const asking = new Map();
 export function check(section) {
   if (!asking.has(section)) {
     asking.set(section, get('attention', {section: section.name})
-      .catch(error => ({rows: [], error: error.message}))
+      .catch(error => ({count: 0, groups: [], error: error.message}))
       .then(answer => {
         answers.set(section, answer);
         asking.delete(section);
@@ -21,35 +22,34 @@ export function check(section) {
   return asking.get(section);
 }
 
-/** Returns the state of some sections, and a short text for it. */
+/** Returns the state of some sections, and a short text for it. A count is complete only in the state trouble. */
 export function summary(sections) {
   const known = sections.map(section => answers.get(section)).filter(Boolean);
-  const rows = known.reduce((sum, answer) => sum + answer.rows.length, 0);
-  if (rows) {
-    return {state: 'trouble', badge: count(rows) + (known.some(answer => answer.more) ? '+' : '')};
-  }
+  const items = known.reduce((sum, answer) => sum + Number(answer.count), 0);
   if (known.some(answer => answer.error)) {
-    return {state: 'down', badge: '!'};
+    return {state: 'down', badge: items ? `${count(items)} !` : '!'};
   }
-  return {state: known.length < sections.length ? 'unknown' : 'good', badge: ''};
+  const state = known.length < sections.length ? 'unknown' : items ? 'trouble' : 'good';
+  return {state, badge: items ? count(items) : ''};
 }
 
 /** Draws the view, and returns a function that draws it again if an answer has changed. */
-export function attentionView(view, sections) {
+export function attentionView(view, tabs) {
+  const sections = tabs.flatMap(tab => tab.sections);
   const list = element('div', {id: 'attention'});
-  const stores = element('ul', {id: 'stores'});
+  const states = element('ul', {id: 'states'});
   view.className = 'overview';
   fill(view,
-    element('section', {}, title('Needs attention', quiet('oldest first')), list),
-    element('section', {}, title('Stores'), stores));
+    element('section', {}, title('Needs attention', quiet('by cause, oldest first')), list),
+    element('div', {class: 'side'}, element('section', {}, title('State'), states), storesPanel));
   let drawn = '';
   const draw = () => {
-    const now = JSON.stringify(sections.map(section => answers.get(section)), withoutCells);
+    const now = JSON.stringify(sections.map(section => answers.get(section)));
     if (now !== drawn) {
       drawn = now;
       const focused = view.contains(document.activeElement) && document.activeElement.dataset.focus;
-      fill(list, troubles(sections));
-      fill(stores, sections.map(store));
+      fill(list, causes(sections));
+      fill(states, tabs.map(stateOf));
       [...view.querySelectorAll('[data-focus]')].find(each => each.dataset.focus === focused)?.focus();
     }
   };
@@ -57,14 +57,12 @@ export function attentionView(view, sections) {
   return draw;
 }
 
-const withoutCells = (name, content) => name === 'cells' ? undefined : content;
+const since = ({group}) => group.since ? Date.parse(group.since) : Number.MAX_SAFE_INTEGER;
 
-const since = ({row}) => row.since ? Date.parse(row.since.time) : Number.MAX_SAFE_INTEGER;
-
-function troubles(sections) {
-  const items = sections.flatMap(section => (answers.get(section)?.rows ?? []).map(row => ({section, row})));
-  if (items.length) {
-    return element('ol', {}, items.sort((one, other) => since(one) - since(other)).map(trouble));
+function causes(sections) {
+  const groups = sections.flatMap(section => (answers.get(section)?.groups ?? []).map(group => ({section, group})));
+  if (groups.length) {
+    return element('ol', {}, groups.sort((one, other) => since(one) - since(other)).map(cause));
   }
   const {state} = summary(sections);
   const words = {
@@ -75,28 +73,31 @@ function troubles(sections) {
   return element('p', {class: 'calm lamp', 'data-state': state}, words[state]);
 }
 
-function trouble({section, row}) {
-  const name = link({section: section.name, key: row.key}, text(row.name));
-  const buttons = actionButtons(section, row, action => action.safe);
-  [name, ...buttons].forEach((each, index) => each.dataset.focus = `${section.name} ${index} ${row.key}`);
+function cause({section, group}) {
+  const filters = Object.entries(group.filters).map(([name, wanted]) => [`filter.${name}`, wanted]);
+  const query = {section: section.name, ...Object.fromEntries(filters)};
+  const all = link(query, text(group.cause));
+  const oldest = link({section: section.name, key: group.example}, text(group.example));
+  const buttons = (group.retry ? bulkActions(section) : [])
+    .map(action => button(action.label, () => askForAll(section, action, query), {'data-all': action.name}));
+  [all, oldest, ...buttons].forEach((each, index) => each.dataset.focus = `${section.name} ${index} ${group.cause}`);
+  const waiting = Number(group.waiting);
   return element('li', {},
-    element('div', {class: 'name'}, name, quiet(section.title)),
-    element('p', {class: 'why'}, text(row.trouble)),
-    element('p', {class: 'age'}, row.since && value(row.since)),
+    element('p', {class: 'count'}, count(Number(group.count))),
+    element('div', {class: 'cause'},
+      element('p', {class: 'name'}, all),
+      quiet(`${section.title}. `, waiting && `Not yet tried: ${count(waiting)} more. `, 'Oldest: ', oldest),
+      group.detail && element('p', {class: 'why'}, text(group.detail))),
+    element('p', {class: 'age'}, group.since && age(group.since)),
     element('div', {class: 'buttons'}, buttons));
 }
 
-function store(section) {
-  const {state, badge} = summary([section]);
-  const {rows = [], error} = answers.get(section) ?? {};
+function stateOf(tab) {
+  const {state, badge} = summary(tab.sections);
   const words = {good: 'fine', unknown: 'asking...', down: 'cannot be read', trouble: `${badge} to resolve`};
-  const many = bulkActions(section).map(action => {
-    const fitting = rows.filter(row => row.actions.includes(action.name));
-    return fitting.length > 1 && button(`${action.label}: these ${fitting.length}`, () => ask(section, action, fitting),
-      {'data-focus': `${section.name} ${action.name}`});
-  });
-  return element('li', {'data-state': state, 'data-section': section.name},
-    element('p', {class: 'lamp'}, section.title, element('b', {}, words[state])),
-    error && quiet(text(error)),
-    element('div', {class: 'buttons'}, many));
+  const errors = tab.sections.filter(section => answers.get(section)?.error).map(section =>
+    quiet(tab.sections.length > 1 && `${section.title}: `, text(answers.get(section).error)));
+  return element('li', {'data-state': state, 'data-section': tab.sections[0].name},
+    element('p', {class: 'lamp'}, tab.title, element('b', {}, words[state])),
+    errors);
 }

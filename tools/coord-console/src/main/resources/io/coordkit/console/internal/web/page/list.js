@@ -9,12 +9,12 @@ const AGES = {PT1M: '1 minute', PT10M: '10 minutes', PT1H: '1 hour', P1D: '1 day
 export async function listView(view, section, parameters) {
   const query = {section: section.name, ...Object.fromEntries([...parameters].filter(([name]) => /^filter\./.test(name)))};
   const rows = element('div', {id: 'rows'}, quiet('Loading...'));
-  fill(view, element('section', {}, title(section.title), filters(section, query), rows));
+  fill(view, element('section', {}, title(section.title), filters(section, query), cause(query), rows));
   try {
-    let page = {rows: [], next: parameters.get('after') ?? ''};
-    do { // with a filter, a page can be empty and yet not be the last one
-      page = await get('rows', {...query, after: page.next});
-    } while (!page.rows.length && page.next && view.isConnected);
+    let page = await get('rows', {...query, after: parameters.get('after') ?? ''});
+    while (!page.rows.length && page.next && view.isConnected) { // with a filter, an empty page may not be the last one
+      page = await get('rows', {...query, after: page.next, many: true});
+    }
     fill(rows,
       page.rows.length ? rowTable(section, query, page.rows) : quiet('Nothing found.'),
       element('p', {class: 'pages'},
@@ -23,6 +23,12 @@ export async function listView(view, section, parameters) {
   } catch (error) {
     fill(rows, failure(error));
   }
+}
+
+/** The overview links to the items of one cause. That filter has no field, and a new search drops it. */
+function cause({'filter.cause': words, ...others}) {
+  return words && element('p', {id: 'cause', class: 'trouble'},
+    'Only this cause: ', text(words), '. ', link(others, 'Show all causes'));
 }
 
 function filters(section, query) {

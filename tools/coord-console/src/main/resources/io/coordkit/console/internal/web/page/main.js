@@ -1,16 +1,19 @@
 // Chooses the view by the fragment of the address: none, or section with key, or section with filters and after.
 import {get, takeToken} from './api.js';
 import {onActed, setOperator} from './actions.js';
-import {attentionView, check, summary} from './attention.js';
+import {attentionView, check} from './attention.js';
 import {detailView} from './detail.js';
-import {byId, element, fill, link} from './dom.js';
+import {byId, element, fill} from './dom.js';
 import {listView} from './list.js';
+import {checkStores} from './stores.js';
+import {drawBadges, drawTabs, tabsOf} from './tabs.js';
 import {setClock, text, updateAges} from './values.js';
 
 const REFRESH_MILLIS = 10000;
 
 let sections = null;
 let tabs = [];
+let application = '';
 let redraw = () => {};
 
 async function connect() {
@@ -20,17 +23,17 @@ async function connect() {
   sections = about.sections.map(section => ({...section, actions: about.readOnly ? [] : section.actions}));
   fill(byId('mode'), about.operator && text(about.operator),
     element('b', {}, about.readOnly ? 'Read-only' : 'Actions allowed'));
-  tabs = [link({}, 'Needs attention'), ...sections.map(section => link({section: section.name}, section.title))];
-  tabs.forEach(tab => tab.append(element('span', {class: 'badge'})));
-  fill(byId('tabs'), tabs);
+  application = about.application || 'Coordkit';
+  fill(byId('application'), text(application));
+  fill(byId('process'), text(about.process));
+  tabs = tabsOf(sections);
   checkAll();
 }
 
 function checkAll() {
+  checkStores();
   sections.forEach(section => check(section).then(() => {
-    [sections, ...sections.map(each => [each])].map(summary).forEach(({state, badge}, index) => {
-      fill(tabs[index].lastChild, badge).dataset.state = state;
-    });
+    drawBadges();
     redraw();
   }));
 }
@@ -48,15 +51,15 @@ async function show() {
   }
   const parameters = new URLSearchParams(location.hash.slice(1));
   const section = sections.find(each => each.name === parameters.get('section'));
-  tabs.forEach((tab, index) => tab.ariaCurrent = index === sections.indexOf(section) + 1 ? 'page' : null);
-  document.title = `${section?.title ?? 'Needs attention'} - Coordkit`;
+  document.title = `${section?.title ?? 'Needs attention'} - ${application}`;
+  drawTabs(tabs, section);
   // Each view has an element of its own, so a late answer for an earlier view changes nothing on the page.
   const view = element('div');
   const focused = document.activeElement;
   fill(byId('view'), view);
   redraw = () => {};
   if (!section) {
-    redraw = attentionView(view, sections);
+    redraw = attentionView(view, tabs);
   } else if (parameters.has('key')) {
     detailView(view, section, parameters.get('key'));
   } else {

@@ -4,6 +4,9 @@ import {element} from './dom.js';
 const INVISIBLE = /([\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}])/u;
 const UNITS = [['d', 86400], ['h', 3600], ['min', 60], ['s', 1]];
 
+/** In a table, a longer text may break anywhere. */
+const LONG = 20;
+
 let clockOffset = 0;
 
 /** Ages are computed with the server's clock, because the browser's may be wrong. */
@@ -12,9 +15,10 @@ export function setClock(now) {
 }
 
 /** Shows a text from a store. Invisible characters appear as their codes. */
-export const text = stored => element('bdi', {}, stored.split(INVISIBLE).map((part, index) => index % 2
-  ? element('span', {class: 'code'}, '\\u' + part.codePointAt(0).toString(16).padStart(4, '0'))
-  : part));
+export const text = stored => element('bdi', stored.length > LONG ? {class: 'long'} : {},
+  stored.split(INVISIBLE).map((part, index) => index % 2
+    ? element('span', {class: 'code'}, '\\u' + part.codePointAt(0).toString(16).padStart(4, '0'))
+    : part));
 
 export const failure = error => element('p', {class: 'failure', role: 'alert'}, text(error.message));
 
@@ -58,6 +62,9 @@ function relative(time) {
   }
   return seconds < 0 ? `in ${duration(-seconds)}` : `${duration(seconds)} ago`;
 }
+
+/** Shows how long ago a time was; nothing if it is still to come, as the deadline of a stopped branch may be. */
+export const age = time => Date.parse(time) < Date.now() + clockOffset + 1000 && value({time});
 
 export function updateAges() {
   document.querySelectorAll('time').forEach(time => time.textContent = relative(time.dateTime));

@@ -1,0 +1,164 @@
+package io.coordkit.console.internal.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.coordkit.console.internal.LiveParts;
+import io.coordkit.console.internal.MessageSection;
+import io.coordkit.console.internal.Order;
+import io.coordkit.console.internal.Page;
+import io.coordkit.console.internal.Query;
+import io.coordkit.console.internal.Result;
+import io.coordkit.console.internal.Row;
+import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.Sections;
+import io.coordkit.console.internal.Trouble;
+import io.coordkit.console.internal.Trouble.Group;
+import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.spi.Operation;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.assertj.core.groups.Tuple;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Many items with one cause hide no other cause. In {@code make soak}, they are 100,000 of each kind. */
+class CausesTest {
+    private static final int COPIES = TestSize.of(1_100, 100_000);
+    private static final long MANY = COPIES + 1L;
+
+    private static String database(String kind) {
+        Servers servers = Servers.shared();
+        return switch (kind) {
+            case "PostgreSQL" -> servers.postgreSql().createDatabase(Shop.newName());
+            case "MariaDB" -> servers.mariaDb().createDatabase(Shop.newName());
+            default -> servers.h2().createDatabase(Shop.newName());
+        };
+    }
+
+    private static Section section(Shop shop, String name) {
+        return Sections.of(LiveParts.of(shop.kit)).stream()
+                .filter(section -> section.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Also checks that the page can open the oldest item of each cause, and lists as many items as it has counted. */
+    private static Trouble assertCauses(Section section, long total, Tuple... causes) throws InterruptedException {
+        long start = System.nanoTime();
+        Trouble trouble = section.trouble();
+        System.out.printf("Counted %d %s in %d ms%n", total, section.name(), (System.nanoTime() - start) / 1_000_000);
+        assertThat(trouble.groups())
+                .extracting(Group::cause, Group::count, Group::example)
+                .containsExactly(causes);
+        assertThat(trouble.count()).isEqualTo(total);
+        assertThat(trouble.groups().get(0).since()).isBefore(Instant.now().minus(Duration.ofSeconds(COPIES - 1)));
+        for (Group group : trouble.groups()) {
+            assertThat(section.show(group.example())).isPresent();
+            if (group.count() < 10_000) {
+                assertThat(keys(section, group)).hasSize((int) group.count()).contains(group.example());
+            }
+        }
+        return trouble;
+    }
+
+    private static List<String> keys(Section section, Group group) throws InterruptedException {
+        List<String> keys = new ArrayList<>();
+        String after = "";
+        do {
+            Page page = section.list(new Query(group.filters(), after, Query.MOST_ROWS));
+            page.rows().stream().map(Row::key).forEach(keys::add);
+            after = page.next();
+        } while (!after.isEmpty());
+        return keys;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"H2", "PostgreSQL", "MariaDB"})
+    void transactionsSagasAndMessages_areCountedByCause(String kind) throws Exception {
+        try (Shop shop = new Shop(database(kind))) {
+            shop.order("order-1", "inventory");
+            shop.checkout("saga-1", "pay");
+            shop.checkout("saga-2", "ship");
+            String mail = shop.message("mail", "ada");
+            String sms = shop.message("sms", "ada");
+            shop.kit
+                    .outbox()
+                    .inTransaction(connection -> shop.kit.outbox().send(connection, "sms", "ada", new byte[1]));
+            shop.error = "A long page (of HTML): " + "x".repeat(2_000);
+            shop.order("order-2", "inventory", "payment");
+            Copies copies = new Copies(shop.database, COPIES);
+            copies.ofTransaction("order-1");
+            copies.ofSaga("saga-1");
+            copies.ofMessage(mail);
+
+            Trouble transactions = assertCauses(
+                    section(shop, "transactions"),
+                    MANY + 1,
+                    tuple("Participant 'inventory' has not acknowledged the decision", MANY + 1, copies.oldest()),
+                    tuple("Participant 'payment' has not acknowledged the decision", 1L, "order-2"));
+            assertThat(transactions.groups().get(0).detail()).contains("refused for " + copies.oldest());
+            assertCauses(
+                    section(shop, "sagas"),
+                    MANY + 1,
+                    tuple("Saga 'checkout': step 'pay' has failed", MANY, copies.oldest()),
+                    tuple("Saga 'checkout': step 'ship' has failed", 1L, "saga-2"));
+            Trouble messages = assertCauses(
+                    section(shop, "messages"),
+                    MANY + 1,
+                    tuple("The delivery to 'mail' has failed", MANY, copies.oldest()),
+                    tuple("The delivery to 'sms' has failed", 1L, sms));
+            assertThat(messages.groups()).extracting(Group::othersWaiting).containsExactly(0L, 1L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"H2", "PostgreSQL", "MariaDB"})
+    void branches_areCountedByCause(String kind) throws Exception {
+        String database = database(kind);
+        Copies copies = new Copies(database, COPIES);
+        for (boolean isOutside : List.of(false, true)) {
+            try (FailingBranch branch = new FailingBranch(database, isOutside, Operation.CONFIRM)) {
+                Section section = branch.section();
+                assertThat(section.trouble()).isEqualTo(Trouble.NONE);
+                copies.ofBranch(isOutside ? "coordkit_tcc_outside" : "coordkit_tcc_guard", "order-1");
+                assertThat(section.act(new Order("stop", "order-1/1", "", "ada", "to check"))
+                                .kind())
+                        .isEqualTo(Result.Kind.DONE);
+
+                assertCauses(
+                        section,
+                        MANY,
+                        tuple(
+                                "Branch of 'card': still open 5 minutes after its deadline",
+                                MANY - 1,
+                                copies.oldest() + "/1"),
+                        tuple("Branch of 'card': an operator has stopped its call", 1L, "order-1/1"));
+            }
+        }
+    }
+
+    @Test
+    void adminThatTheApplicationHasWrapped_isCountedToo() throws Exception {
+        try (Shop shop = new Shop()) {
+            String mail = shop.message("mail", "ada");
+            String sms = shop.message("sms", "ada");
+            new Copies(shop.database, 1_100).ofMessage(mail);
+            OutboxAdmin wrapped = (OutboxAdmin) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {OutboxAdmin.class},
+                    (proxy, method, arguments) ->
+                            method.invoke(shop.kit.outbox().admin(), arguments));
+
+            assertThat(new MessageSection(() -> wrapped).trouble().groups())
+                    .extracting(Group::count, Group::example)
+                    .containsExactly(tuple(1_101L, "copy-1100"), tuple(1L, sms));
+        }
+    }
+}
