@@ -96,7 +96,7 @@ class CausesTest {
             Copies copies = new Copies(shop.database, COPIES);
             copies.ofTransaction("order-1");
             copies.ofSaga("saga-1");
-            copies.ofMessage(mail);
+            String oldestMail = copies.ofMessage(mail);
 
             Trouble transactions = assertCauses(
                     section(shop, "transactions"),
@@ -112,7 +112,7 @@ class CausesTest {
             Trouble messages = assertCauses(
                     section(shop, "messages"),
                     MANY + 1,
-                    tuple("The delivery to 'mail' has failed", MANY, copies.oldest()),
+                    tuple("The delivery to 'mail' has failed", MANY, oldestMail),
                     tuple("The delivery to 'sms' has failed", 1L, sms));
             assertThat(messages.groups()).extracting(Group::othersWaiting).containsExactly(0L, 1L);
         }
@@ -149,7 +149,7 @@ class CausesTest {
         try (Shop shop = new Shop()) {
             String mail = shop.message("mail", "ada");
             String sms = shop.message("sms", "ada");
-            new Copies(shop.database, 1_100).ofMessage(mail);
+            String oldest = new Copies(shop.database, 1_100).ofMessage(mail);
             OutboxAdmin wrapped = (OutboxAdmin) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {OutboxAdmin.class},
@@ -158,7 +158,7 @@ class CausesTest {
 
             assertThat(new MessageSection(() -> wrapped).trouble().groups())
                     .extracting(Group::count, Group::example)
-                    .containsExactly(tuple(1_101L, "copy-1100"), tuple(1L, sms));
+                    .containsExactly(tuple(1_101L, oldest), tuple(1L, sms));
         }
     }
 }

@@ -33,9 +33,16 @@ record Copies(String database, int count) {
         copy("coordkit_saga", "id", id, "attention_ms", Map.of("run_id", ID));
     }
 
-    /** The copies have the same key, and come before the original. */
-    void ofMessage(String id) throws SQLException {
-        copy("coordkit_outbox", "id", id, "created_ms", Map.of("seq", "-n"));
+    /** The copies have the same key, and come before the original. Returns the id of the oldest one. */
+    String ofMessage(String id) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(database);
+                Statement sql = connection.createStatement()) {
+            sql.executeUpdate("UPDATE coordkit_outbox SET seq = 1000000 WHERE id = '" + id + "'");
+        }
+        String start = "00000000-0000-7000-8000-";
+        Map<String, String> changes = Map.of("seq", "seq - n", "id", "CONCAT('" + start + "', 100000000000 + n)");
+        copy("coordkit_outbox", "id", id, "created_ms", changes);
+        return start + (100_000_000_000L + count);
     }
 
     /** The copies are an hour beyond their deadline. */
@@ -53,11 +60,10 @@ record Copies(String database, int count) {
                     columns.add(none.getMetaData().getColumnName(i).toLowerCase(Locale.ROOT));
                 }
             }
+            Map<String, String> usual = Map.of(key, ID, time, time + " - n * 1000");
             List<String> values = columns.stream()
-                    .map(name -> name.equals(key)
-                            ? ID
-                            : name.equals(time) ? time + " - n * 1000" : changes.getOrDefault(name, name))
-                    .toList();
+                    .map(name -> changes.getOrDefault(name, usual.getOrDefault(name, name)))
+.toList();
             for (int first = 1; first <= count; first += 1_000) {
                 sql.executeUpdate("INSERT INTO " + table + " (" + String.join(", ", columns) + ") SELECT "
                         + String.join(", ", values) + " FROM " + table + ", (SELECT " + first
