@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Transactions that need an operator, and whose notes have the same shape. Immutable.
@@ -102,14 +103,25 @@ public record StuckTransactions(String shape, long count, Cause.Example oldest) 
 
     private Cause cause(String participant, String answer) {
         String name = "Participant '" + participant + "' ";
+        Cause.Example example = new Cause.Example(oldest.id(), oldest.since(), errorOf(participant));
         if (answer.startsWith("no participant")) {
-            return new Cause(name + "is not registered at the coordinator", Kind.REPAIR, participant, count, oldest);
+            return new Cause(name + "is not registered at the coordinator", Kind.REPAIR, participant, count, example);
         }
         if (!answer.matches("[A-Z_]+")) {
-            return new Cause(name + "has not acknowledged the decision", Kind.REPAIR, participant, count, oldest);
+            return new Cause(name + "has not acknowledged the decision", Kind.REPAIR, participant, count, example);
         }
         Kind kind = answer.equals(Code.HEURISTIC.name()) ? Kind.CHECK : Kind.REPAIR;
-        return new Cause(name + "refuses the decision with " + answer, kind, participant, count, oldest);
+        return new Cause(name + "refuses the decision with " + answer, kind, participant, count, example);
+    }
+
+    /** Returns the part of the oldest note that is about this participant. */
+    private String errorOf(String participant) {
+        String label = " (" + participant + END_OF_NAME;
+        return Stream.of(oldest.error().split(NEXT_BRANCH, -1))
+                .filter(part -> part.contains(label))
+                .map(part -> part.substring(part.indexOf(label) + label.length()))
+                .findFirst()
+                .orElse(oldest.error());
     }
 
     private Cause withoutParticipant() {

@@ -4,6 +4,8 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +13,9 @@ import java.util.Set;
 
 /** Runs the calls of operators on a coordinator's threads for the log, which nobody interrupts. Thread-safe. */
 record CoordinatorAccess(LogAccess log, CoordinatorThreads threads) implements LogAccess {
+    /** The timeout of the log is meant for single entries, but a count reads all unfinished ones. */
+    private static final Duration MORE_FOR_COUNT = Duration.ofSeconds(15);
+
     @Override
     public Instant now() {
         return threads.askLog(log::now);
@@ -23,7 +28,7 @@ record CoordinatorAccess(LogAccess log, CoordinatorThreads threads) implements L
 
     @Override
     public List<StuckTransactions> stuck() {
-        return threads.askLog(log::stuck);
+        return threads.awaitLog(executor -> CompletableFuture.supplyAsync(log::stuck, executor), MORE_FOR_COUNT);
     }
 
     @Override

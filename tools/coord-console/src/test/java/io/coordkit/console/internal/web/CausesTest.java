@@ -19,6 +19,8 @@ import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.spi.Operation;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -104,6 +106,7 @@ class CausesTest {
                     tuple("Participant 'inventory' has not acknowledged the decision", MANY + 1, copies.oldest()),
                     tuple("Participant 'payment' has not acknowledged the decision", 1L, "order-2"));
             assertThat(transactions.groups().get(0).detail()).contains("refused for " + copies.oldest());
+            assertThat(transactions.groups().get(1).detail()).contains("A long page").doesNotContain("inventory");
             assertCauses(
                     section(shop, "sagas"),
                     MANY + 1,
@@ -141,6 +144,18 @@ class CausesTest {
                                 copies.oldest() + "/1"),
                         tuple("Branch of 'card': an operator has stopped its call", 1L, "order-1/1"));
             }
+        }
+    }
+
+    @Test
+    void logInFiles_isCountedToo(@TempDir Path folder) throws Exception {
+        try (Shop shop = new Shop(database("H2"), "file:" + folder)) {
+            shop.order("order-1", "inventory");
+            shop.order("order-2", "inventory", "payment");
+
+            assertThat(section(shop, "transactions").trouble().groups())
+                    .extracting(Group::count, Group::example)
+                    .containsExactly(tuple(2L, "order-1"), tuple(1L, "order-2"));
         }
     }
 

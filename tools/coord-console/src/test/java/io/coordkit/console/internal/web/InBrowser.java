@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.openqa.selenium.Keys;
 
 /** What the tests of the page do in Chromium. */
+@ResourceLock("browser")
 abstract class InBrowser {
     @TempDir
     private static Path profile = Path.of("unset");

@@ -43,6 +43,10 @@ final class Shop implements AutoCloseable {
     }
 
     Shop(String database) {
+        this(database, database);
+    }
+
+    Shop(String database, String log) {
         this.database = database;
         repaired.add("orders");
         Map<String, String> settings = new HashMap<>(Map.of(
@@ -50,7 +54,7 @@ final class Shop implements AutoCloseable {
                 "coordkit.locks.ttl", "PT5M",
                 "coordkit.ids.order.type", "segment",
                 "coordkit.ids.order.store", database,
-                "coordkit.tcc.log", database,
+                "coordkit.tcc.log", log,
                 "coordkit.tcc.max-attempts", "2",
                 "coordkit.tcc.participants.orders", "app:orders",
                 "coordkit.tcc.participants.inventory", "app:inventory",
