@@ -5,11 +5,11 @@ import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** Runs the calls of operators on a coordinator's threads for the log, which nobody interrupts. Thread-safe. */
 record CoordinatorAccess(LogAccess log, CoordinatorThreads threads) implements LogAccess {

@@ -20,13 +20,13 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.spi.Operation;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -106,7 +106,9 @@ class CausesTest {
                     tuple("Participant 'inventory' has not acknowledged the decision", MANY + 1, copies.oldest()),
                     tuple("Participant 'payment' has not acknowledged the decision", 1L, "order-2"));
             assertThat(transactions.groups().get(0).detail()).contains("refused for " + copies.oldest());
-            assertThat(transactions.groups().get(1).detail()).contains("A long page").doesNotContain("inventory");
+            assertThat(transactions.groups().get(1).detail())
+                    .contains("A long page")
+                    .doesNotContain("inventory");
             assertCauses(
                     section(shop, "sagas"),
                     MANY + 1,

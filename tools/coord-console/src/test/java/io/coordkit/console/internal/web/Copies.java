@@ -63,7 +63,7 @@ record Copies(String database, int count) {
             Map<String, String> usual = Map.of(key, ID, time, time + " - n * 1000");
             List<String> values = columns.stream()
                     .map(name -> changes.getOrDefault(name, usual.getOrDefault(name, name)))
-.toList();
+                    .toList();
             for (int first = 1; first <= count; first += 1_000) {
                 sql.executeUpdate("INSERT INTO " + table + " (" + String.join(", ", columns) + ") SELECT "
                         + String.join(", ", values) + " FROM " + table + ", (SELECT " + first
