@@ -27,7 +27,7 @@ public record Cause(String text, Kind kind, String subject, long count, Example 
         PROCESS
     }
 
-    /** @param error its last error, which may contain passwords; empty if it has none */
+    /** One item. Its last error may be empty, and may contain passwords. */
     public record Example(String id, Instant since, String error) {}
 
     /** An admin that lets its database count. The cost grows only with the number of unfinished items. */
