@@ -30,7 +30,12 @@ record Copies(String database, int count) {
     }
 
     void ofSaga(String id) throws SQLException {
-        copy("coordkit_saga", "id", id, "attention_ms", Map.of("run_id", ID));
+        copy(
+                "coordkit_saga",
+                "id",
+                id,
+                "attention_ms",
+                Map.of("run_id", "CONCAT(1000000000000000, 1000000000000000 + n)"));
     }
 
     /** The copies have the same key, and come before the original. Returns the id of the oldest one. */
