@@ -10,8 +10,11 @@ import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.Sections;
 import io.coordkit.internal.Stores;
 import io.coordkit.lock.Hold;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.spi.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,8 +88,11 @@ class OverviewPageTest extends InBrowser {
             assertThat(browser.text("#view")).doesNotContain("running");
 
             String longName = "x".repeat(64);
-            shop.error = "y".repeat(300);
-            shop.checkout(longName, "pay");
+            Saga<String> wide = Saga.named(longName, 1, Codec.text())
+                    .then(SagaStep.<String>local(longName, (step, input) -> {
+                        throw new IOException("out of order");
+                    }));
+            var unused = shop.kit.sagas().register(wide).start(wide, longName, "");
             shop.kit
                     .outbox()
                     .inTransaction(
