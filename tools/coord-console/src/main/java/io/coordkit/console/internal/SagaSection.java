@@ -6,9 +6,9 @@ import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
+import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,15 +139,21 @@ public final class SagaSection implements Section {
                                 .filter(step -> !onlyCurrent || saga.step().equals(Optional.of(step.name())))
                                 .anyMatch(step -> step.participant().equals(name)))
                         .orElse(true))
+                .filter(query::fitsCause)
                 .map(SagaViews::row)
                 .toList();
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
-        return list(new Query(Map.of("state", "attention"), "", Math.min(limit, Query.MOST_ROWS))).rows().stream()
-                .sorted(Comparator.comparing(Row::since))
-                .toList();
+    public Trouble trouble() {
+        if (!(admin.get() instanceof Cause.Source source)) {
+            return Trouble.byReading(this::list, row -> "Saga '" + row.cells().get("name") + "' has stopped");
+        }
+        return Trouble.of(
+                source.causes(),
+                cause -> cause.kind() == Cause.Kind.PROCESS
+                        ? Map.of("state", "unfinished", "name", cause.subject())
+                        : Trouble.filters(cause, "name"));
     }
 
     @Override

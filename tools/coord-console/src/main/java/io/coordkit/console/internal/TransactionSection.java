@@ -3,13 +3,13 @@ package io.coordkit.console.internal;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The decided transactions of TCC and two-phase commit, from one log or several. Thread-safe. */
@@ -101,9 +101,13 @@ public final class TransactionSection implements Section {
     }
 
     @Override
-    public List<Row> needingAttention(int limit) {
-        return list(new Query(Map.of("state", "attention"), "", Math.min(limit, Query.MOST_ROWS)))
-                .rows();
+    public Trouble trouble() {
+        List<StuckTransactions> stuck =
+                logs.all().stream().flatMap(desk -> desk.log().stuck().stream()).toList();
+        return Trouble.of(
+                stuck.stream().mapToLong(StuckTransactions::count).sum(),
+                stuck.stream().flatMap(same -> same.causes().stream()).toList(),
+                cause -> Trouble.filters(cause, "participant"));
     }
 
     @Override

@@ -8,6 +8,7 @@ import static io.coordkit.txn.TxnState.COMMITTING;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
 import java.time.Duration;
@@ -127,8 +128,17 @@ final class TxnPages {
         entries.forEach(each -> latest.put(each.position(), each));
         return latest.values().stream()
                 .filter(each -> !each.entry().gid().equals(TxnEntry.IDENTITY) && hasParticipant(each.entry()))
+                .filter(each -> hasCause(each.entry()))
                 .map(each -> TxnViews.row(each.entry(), each.now()))
                 .toList();
+    }
+
+    private boolean hasCause(TxnEntry entry) {
+        return query.filter(Query.CAUSE)
+                .map(text -> entry.needsOperator()
+                        && StuckTransactions.of(entry).causes().stream()
+                                .anyMatch(cause -> cause.text().equals(text)))
+                .orElse(true);
     }
 
     /** Among the transactions that need attention, the filter means those that wait for the participant. */

@@ -1,9 +1,9 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.Detail;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.Page;
 import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
@@ -24,17 +24,23 @@ public final class ConsoleHandler {
 
     private static final Duration STORE_LIMIT = Duration.ofSeconds(20);
     private static final int PAGE_ROWS = 50;
-    private static final int ATTENTION_ROWS = 100;
 
     private final Map<String, SectionCalls> sections = new LinkedHashMap<>();
+    private final Identity identity;
     private final boolean isReadOnly;
 
     /** @param threads those on which the sections are called */
-    public ConsoleHandler(List<? extends Section> sections, boolean isReadOnly, Threads threads) {
-        this(sections, isReadOnly, threads, STORE_LIMIT);
+    public ConsoleHandler(Identity identity, List<? extends Section> sections, boolean isReadOnly, Threads threads) {
+        this(identity, sections, isReadOnly, threads, STORE_LIMIT);
     }
 
-    ConsoleHandler(List<? extends Section> sections, boolean isReadOnly, Threads threads, Duration storeLimit) {
+    ConsoleHandler(
+            Identity identity,
+            List<? extends Section> sections,
+            boolean isReadOnly,
+            Threads threads,
+            Duration storeLimit) {
+        this.identity = identity;
         this.isReadOnly = isReadOnly;
         for (Section section : sections) {
             String name = section.name();
@@ -65,6 +71,7 @@ public final class ConsoleHandler {
     private Map<String, Object> data(Request request, Map<String, String> parameters) {
         return switch (request.path().substring(API.length())) {
             case "console" -> console(request);
+            case "stores" -> Views.stores(identity);
             case "attention" -> attention(section(parameters));
             case "rows" -> rows(section(parameters), parameters);
             case "row" -> row(section(parameters), parameters.getOrDefault("key", ""));
@@ -86,6 +93,8 @@ public final class ConsoleHandler {
                 .map(entry -> Views.section(entry.getKey(), entry.getValue().section()))
                 .toList();
         return Map.of(
+                "application", Views.text(identity.application()),
+                "process", identity.process(),
                 "sections", views,
                 "readOnly", isReadOnly,
                 "operator", Objects.requireNonNullElse(request.operator(), ""),
@@ -94,20 +103,12 @@ public final class ConsoleHandler {
     }
 
     private static Map<String, Object> attention(SectionCalls calls) {
-        List<Row> rows = calls.call(() -> {
-            List<Row> found = calls.section().needingAttention(ATTENTION_ROWS + 1);
-            if (found.isEmpty()) {
-                // Locks never need attention, so their section has not asked its store yet whether it is up.
-                calls.section().list(new Query(Map.of(), "", 1));
-            }
-            return found;
-        });
-        List<Row> shown = rows.stream().limit(ATTENTION_ROWS).toList();
-        return Map.of("rows", Views.rows(calls.section(), shown), "more", rows.size() > shown.size());
+        return Views.trouble(calls.call(calls.section()::trouble));
     }
 
     private static Map<String, Object> rows(SectionCalls calls, Map<String, String> parameters) {
         Map<String, String> filters = new HashMap<>();
+        filters.put(Query.CAUSE, parameters.getOrDefault("filter." + Query.CAUSE, ""));
         for (Section.Filter filter : calls.section().filters()) {
             String value = parameters.getOrDefault("filter." + filter.name(), "");
             if (!value.isEmpty()) {

@@ -2,6 +2,7 @@ package io.coordkit.console.internal.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.coordkit.console.internal.Identity;
 import io.coordkit.console.internal.Section;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Threads;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Serves the console for any sections on the JDK's HTTP server, at 127.0.0.1. It does not keep the JVM alive.
  *
  * <p>The token is in the fragment of the address, which browsers never send. The page moves it to the storage of its
- * tab, and sends it as a header. A cookie would also reach the servers on all other ports of the machine.
+ * tab, and sends it as a header. A cookie would also reach the servers on all other ports of the machine. The header
+ * is not {@code Authorization}, because a proxy may need that one for its own login.
  *
  * <p>Thread-safe.
  */
@@ -60,10 +62,14 @@ public final class ConsoleServer implements AutoCloseable {
      * @throws IOException if the port is in use
      */
     public static ConsoleServer start(
-            List<? extends Section> sections, int port, boolean isReadOnly, @Nullable String operator)
+            Identity identity,
+            List<? extends Section> sections,
+            int port,
+            boolean isReadOnly,
+            @Nullable String operator)
             throws IOException {
         Threads threads = Threads.ofOpener();
-        ConsoleHandler handler = new ConsoleHandler(sections, isReadOnly, threads);
+        ConsoleHandler handler = new ConsoleHandler(identity, sections, isReadOnly, threads);
         TransferThreads.configureTheJdk();
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         HttpServer server = HttpServer.create(new InetSocketAddress(loopback, port), 0);
@@ -104,23 +110,34 @@ public final class ConsoleServer implements AutoCloseable {
 
     private Answer answer(HttpExchange exchange) {
         URI uri = exchange.getRequestURI();
+        String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
         Request request = new Request(
                 exchange.getRequestMethod(),
                 uri.getRawPath().replaceFirst("^/", ""),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""),
                 exchange.getRequestHeaders()::getFirst,
                 exchange.getRequestBody(),
-                Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), ""),
+                // Pages of other origins can neither add this header nor send the token.
+                Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("X-Forwarded-Host"), host),
                 operator,
                 Map.of());
-        if (!LOCAL_HOST.matcher(request.host()).matches()) {
-            return Answer.error(403, "The header Host must be 127.0.0.1 or localhost");
+        if (!LOCAL_HOST.matcher(host).matches()) {
+            return Answer.error(
+                    403,
+                    "The header Host must be 127.0.0.1 or localhost. A proxy must send its own name in the header"
+                            + " X-Forwarded-Host, and not in Host");
         }
-        if (request.path().startsWith(ConsoleHandler.API) && !access.admits(request.header("Authorization"))) {
+        if (request.path().startsWith(ConsoleHandler.API) && !hasToken(request)) {
             return Answer.error(
                     403, "The token is missing or outdated. Open the whole address that the console gave at its start");
         }
         return handler.handle(request);
+    }
+
+    /** Scripts may send the token as a bearer token. */
+    private boolean hasToken(Request request) {
+        return access.admits("Bearer " + request.header("X-Coordkit-Token"))
+                || access.admits(request.header("Authorization"));
     }
 
     /** Closes all connections. Actions that have begun are finished. Idempotent. */

@@ -13,6 +13,7 @@ import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -100,6 +101,11 @@ public final class OutsideSqlLog implements LogAccess {
     @Override
     public List<TxnEntry> scan(Scan scan) {
         return call(false, log -> log.scan(scan));
+    }
+
+    @Override
+    public List<StuckTransactions> stuck() {
+        return call(false, LogAccess::stuck);
     }
 
     @Override

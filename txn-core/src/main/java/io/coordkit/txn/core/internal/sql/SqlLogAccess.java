@@ -11,6 +11,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
 import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.UnreadableEntryException;
@@ -117,6 +118,11 @@ public record SqlLogAccess(LogDatabase database, Table log, boolean hasFacts, Lo
         } catch (UnreadableEntryException | IllegalArgumentException e) { // one damaged row must not hide the others
             return TxnEntry.of(status, String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public List<StuckTransactions> stuck() {
+        return database.ask("count of transactions", new StuckCounts(log)::count);
     }
 
     @Override

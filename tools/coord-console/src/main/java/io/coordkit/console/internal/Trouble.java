@@ -1,0 +1,123 @@
+package io.coordkit.console.internal;
+
+import io.coordkit.txn.internal.Cause;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What needs an operator in a {@link Section}, by cause.
+ *
+ * @param count the number of items. An item with two causes counts once
+ * @param groups the oldest first
+ */
+public record Trouble(long count, List<Group> groups) {
+    private static final Comparator<Group> OLDEST_FIRST =
+            Comparator.comparing(Group::since, Comparator.nullsLast(Comparator.naturalOrder()));
+
+    public static final Trouble NONE = new Trouble(0, List.of());
+
+    /**
+     * The items with one cause.
+     *
+     * @param example the key of the oldest item
+     * @param since the time of that item; null if it is unknown
+     * @param detail the error of that item, or what to do; may be empty
+     * @param filters those with which {@link Section#list} finds the items
+     * @param mayRetry whether to offer the section's safe actions for all of them
+     * @param othersWaiting see {@link Cause#othersWaiting}
+     */
+    public record Group(
+            String cause,
+            long count,
+            String example,
+            @Nullable Instant since,
+            String detail,
+            Map<String, String> filters,
+            boolean mayRetry,
+            long othersWaiting) {
+        private Group plus(Group other) {
+            Group old = OLDEST_FIRST.compare(other, this) < 0 ? other : this;
+            return new Group(
+                    cause,
+                    count + other.count,
+                    old.example,
+                    old.since,
+                    old.detail,
+                    filters,
+                    mayRetry,
+                    othersWaiting + other.othersWaiting);
+        }
+    }
+
+    public Trouble {
+        groups = groups.stream().sorted(OLDEST_FIRST).toList();
+    }
+
+    /** For a store that counts each item once. */
+    static Trouble of(List<Cause> causes, Function<Cause, Map<String, String>> filters) {
+        return of(causes.stream().mapToLong(Cause::count).sum(), causes, filters);
+    }
+
+    static Trouble of(long count, List<Cause> causes, Function<Cause, Map<String, String>> filters) {
+        Map<String, Group> byText = new LinkedHashMap<>();
+        for (Cause cause : causes) {
+            Cause.Example oldest = cause.oldest();
+            Group group = new Group(
+                    cause.text(),
+                    cause.count(),
+                    oldest.id(),
+                    oldest.since(),
+                    oldest.error(),
+                    filters.apply(cause),
+                    cause.kind() == Cause.Kind.REPAIR,
+                    cause.othersWaiting());
+            byText.merge(cause.text(), group, Group::plus);
+        }
+        return new Trouble(count, List.copyOf(byText.values()));
+    }
+
+    /** Returns the filters for exactly the items of a cause. The one for its subject lets the store read fewer rows. */
+    static Map<String, String> filters(Cause cause, String subjectFilter) {
+        Map<String, String> filters = new HashMap<>(Map.of("state", "attention", Query.CAUSE, cause.text()));
+        if (!cause.subject().isEmpty()) {
+            filters.put(subjectFilter, cause.subject());
+        }
+        return filters;
+    }
+
+    /** Counts the rows that have trouble. It keeps only the oldest row of each cause. */
+    public static Trouble ofRows(Stream<Row> rows, Function<Row, String> cause, Function<Row, String> detail) {
+        return ofRows(rows, cause, detail, Map.of());
+    }
+
+    private static Trouble ofRows(
+            Stream<Row> rows, Function<Row, String> cause, Function<Row, String> detail, Map<String, String> filters) {
+        Map<String, Group> byCause = new LinkedHashMap<>();
+        rows.filter(row -> !row.trouble().isEmpty())
+                .map(row ->
+                        new Group(cause.apply(row), 1, row.key(), row.since(), detail.apply(row), filters, false, 0))
+                .forEach(one -> byCause.merge(one.cause(), one, Group::plus));
+        List<Group> groups = List.copyOf(byCause.values());
+        return new Trouble(groups.stream().mapToLong(Group::count).sum(), groups);
+    }
+
+    /** Reads all items that need attention. An admin that the application has wrapped is no {@link Cause.Source}. */
+    static Trouble byReading(Function<Query, Page> list, Function<Row, String> cause) {
+        Map<String, String> filters = Map.of("state", "attention");
+        Function<String, Page> after = position -> list.apply(new Query(filters, position, Query.MOST_ROWS));
+        Page end = new Page(List.of(), "");
+        Stream<Row> rows = Stream.iterate(
+                        after.apply(""),
+                        page -> !page.equals(end),
+                        page -> page.next().isEmpty() ? end : after.apply(page.next()))
+                .flatMap(page -> page.rows().stream());
+        return ofRows(rows, cause, Row::trouble, filters);
+    }
+}
