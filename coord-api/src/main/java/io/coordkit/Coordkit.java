@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * was passed to the builder.
  *
  * <p>A kit from {@link #on} has every part, and opens an undeclared one when you first ask for it. That call needs a free
- * connection, and can throw what {@link CoordkitSetup#open} throws. The next call then tries again. Thread-safe.
+ * connection, and can throw what {@link CoordkitSetup#open} throws. The next call then tries again. So if your threads
+ * hold connections while they use such a part, ask for it once right after the start. Thread-safe.
  */
 public final class Coordkit implements AutoCloseable, OpenParts {
     private final KitParts parts;
@@ -208,8 +209,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
 
     /**
      * Waits until all confirms, cancels, sagas and messages are done, also those that they start. This is for tests and
-     * short programs: it reads the tables again and again, and a busy service is never idle. It also waits for the work
-     * of other processes in the same tables, but not for sagas and messages in the database of another service.
+     * short programs: it reads the tables again and again, and a busy service is never idle. For the parts that this
+     * kit has opened, it also waits for the work of other processes. It does not look into other services' databases.
      *
      * @throws io.coordkit.txn.TxnException if work is still open after the limit. The message lists that work, with the
      *     last errors

@@ -35,9 +35,9 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Names the service's transaction log. Participants in other processes {@linkplain #asks ask} for outcomes by this
-     * name. Use the same name in all processes of the service, and never change it while transactions are open. The
-     * default is {@code default}.
+     * Names the service. Participants in other processes {@linkplain #asks ask} for outcomes by this name. Use the same
+     * name in all processes of the service. Its transaction log stores the name, and then refuses services with another
+     * one. So each service needs a database or a schema of its own. The default is {@code default}, which is not stored.
      *
      * @param name 1 to 64 printable ASCII characters without spaces
      */

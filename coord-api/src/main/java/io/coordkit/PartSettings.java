@@ -2,6 +2,7 @@ package io.coordkit;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Nearest;
+import io.coordkit.internal.HiddenClients;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Stores;
 import io.coordkit.txn.internal.RemoteServices;
@@ -135,6 +136,7 @@ final class PartSettings {
     CoordkitConfig tcc(Map<String, ?> own) {
         Part tcc = new Part("tcc").onDatabase("log", "jdbc-url").withServices("participants", own, remotesOfTcc());
         tcc.values.put("tcc.home", home());
+        tcc.objects.put(HiddenClients.SERVICE, home());
         return tcc.config();
     }
 

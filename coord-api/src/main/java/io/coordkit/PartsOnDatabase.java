@@ -14,6 +14,7 @@ import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.spi.BranchEndpoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a kit from {@link Coordkit#on}. {@link Coordkit#open} opens each of them from its own settings, at the
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class PartsOnDatabase implements KitParts {
+    private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
+    private static final Duration SLOW_OPENING = Duration.ofSeconds(5);
+
     private final Declarations declared;
     private final Stores stores = new Stores();
     private final Threads threads = Threads.ofOpener();
@@ -43,6 +49,7 @@ final class PartsOnDatabase implements KitParts {
     private final Map<Object, Coordkit> opened = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isClosing = new AtomicBoolean();
+    private volatile boolean isStarted;
     private volatile boolean opensNothing;
 
     PartsOnDatabase(Declarations declared) {
@@ -80,6 +87,7 @@ final class PartsOnDatabase implements KitParts {
         }
         declared.destinations.forEach((name, destination) -> outbox().deliverTo(name, destination));
         server.start(participants, hasRemotesOfTcc() ? Map.of(settings.home(), tcc().inquiries()) : Map.of());
+        isStarted = true;
     }
 
     @Override
@@ -142,12 +150,27 @@ final class PartsOnDatabase implements KitParts {
             if (opensNothing) {
                 throw new IllegalStateException("This Coordkit is closed");
             }
-            Coordkit fresh = threads.call("coordkit-open", open);
-            opened.put(key, fresh);
-            return fresh;
+            long start = System.nanoTime();
+            try {
+                Coordkit fresh = threads.call("coordkit-open", open);
+                opened.put(key, fresh);
+                return fresh;
+            } finally {
+                warnIfSlow(key, Duration.ofNanos(System.nanoTime() - start));
+            }
         };
         return slots.computeIfAbsent(key, absent -> new OpenedLater<>(once, Coordkit::close))
                 .get();
+    }
+
+    private void warnIfSlow(Object key, Duration taken) {
+        if (isStarted && taken.compareTo(SLOW_OPENING) > 0) {
+            log.warn(
+                    "The first use of {} has waited {} s for that part to open, which needs a free connection. If"
+                            + " the waiting threads hold all connections, ask the kit for the part right after open()",
+                    key instanceof Class<?> type ? type.getSimpleName() : "the ids '" + key + "'",
+                    taken.toSeconds());
+        }
     }
 
     @Override

@@ -23,7 +23,9 @@ import io.coordkit.txn.http.HttpAccess;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -148,6 +150,29 @@ class OneObjectServicesTest {
                             .run(tx -> tx.call(STOCK, "atlas")))
                     .isInstanceOf(Outcome.Aborted.class);
             assertThat(warehouseDb.effects()).isEmpty();
+        }
+    }
+
+    @Test
+    void close_waitsForAServedDelivery_whichCanStillUseTheKit() throws Exception {
+        CountDownLatch running = new CountDownLatch(1);
+        CoordkitSetup setup = Coordkit.on(warehouseDb.pool);
+        setup.serve("mail", message -> {
+            running.countDown();
+            Thread.sleep(200);
+            setup.kit().inbox("mail").once(message.id(), connection -> Bookshop.note(connection, "mailed"));
+        });
+        Coordkit post = listening(setup, "http", "post", 0).open();
+        try (post;
+                Coordkit shop = Coordkit.on(shopDb.pool)
+                        .destination("mail", "http://localhost:" + post.port(), access("http", "post"))
+                        .open()) {
+            shop.outbox().inTransaction(connection -> shop.outbox().send(connection, "mail", null, new byte[0]));
+            running.await();
+
+            post.close();
+
+            assertThat(warehouseDb.effects()).containsExactly("mailed");
         }
     }
 

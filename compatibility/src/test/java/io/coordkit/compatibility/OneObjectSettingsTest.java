@@ -133,6 +133,30 @@ class OneObjectSettingsTest {
         }
     }
 
+    private CoordkitSetup service(String serviceName) {
+        return Coordkit.on(shop.pool).name(serviceName).participant(STOCK, Bookshop.stock());
+    }
+
+    @Test
+    void aSecondServiceOnOneLog_isRefused_andEachRemedyWorks() {
+        service("default").open().close();
+        service("orders").open().close();
+        service("orders").open().close();
+
+        assertThatThrownBy(service("default")::open).hasMessageContaining("call name(\"orders\")");
+        String refusal = assertThatThrownBy(service("billing")::open)
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("'billing'", "belongs to 'orders'")
+                .actual()
+                .toString();
+
+        Jdbi.create(shop.pool).useHandle(db -> db.execute("CREATE SCHEMA BILLING"));
+        service("billing").set("coordkit.schema", "BILLING").open().close();
+
+        Jdbi.create(shop.pool).useHandle(db -> db.execute(refusal.substring(refusal.indexOf("DELETE"))));
+        service("shop").open().close();
+    }
+
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 mistake(

@@ -202,7 +202,7 @@ class OneObjectTest {
         return assertThatThrownBy(() -> kit.awaitIdle(Duration.ofMillis(50)))
                 .isInstanceOf(TxnException.class)
                 .actual()
-                .getMessage();
+                .toString();
     }
 
     @Test

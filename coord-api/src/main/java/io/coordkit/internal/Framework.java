@@ -32,11 +32,7 @@ public interface Framework {
 
     /** Returns the framework that opens a part with these settings, or else that on the class path. */
     static Framework of(Settings settings) {
-        try {
-            return (Framework) settings.client("app:" + CLIENT).orElseThrow();
-        } catch (ConfigurationException absent) {
-            return onClassPath();
-        }
+        return HiddenClients.find(settings, CLIENT, Framework.class).orElseGet(Framework::onClassPath);
     }
 
     /** Whether deliveries and steps may begin. While they may not, messages and sagas are only stored. */

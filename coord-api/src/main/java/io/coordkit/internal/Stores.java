@@ -1,6 +1,5 @@
 package io.coordkit.internal;
 
-import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.config.Settings;
 import java.util.Collections;
@@ -40,11 +39,7 @@ public final class Stores {
 
     /** Returns the client object {@link #CLIENT}, or else a new list. */
     public static Stores of(Settings settings) {
-        try {
-            return (Stores) settings.client("app:" + CLIENT).orElseThrow();
-        } catch (ConfigurationException none) {
-            return new Stores();
-        }
+        return HiddenClients.find(settings, CLIENT, Stores.class).orElseGet(Stores::new);
     }
 
     /** Makes this the result of {@link #of(Coordkit)}, and returns the kit. */

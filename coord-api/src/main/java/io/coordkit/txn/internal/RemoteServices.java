@@ -3,6 +3,7 @@ package io.coordkit.txn.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.HiddenClients;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpointProvider;
@@ -28,14 +29,9 @@ public final class RemoteServices {
      * @param endpoints the settings for all endpoints of a part
      */
     public static Settings endpoint(String name, Settings endpoints) {
-        SharedSecrets own;
-        try {
-            own = ((Secrets) endpoints.client("app:" + SECRETS).orElseThrow())
-                    .byName()
-                    .get(name);
-        } catch (ConfigurationException none) {
-            return endpoints;
-        }
+        SharedSecrets own = HiddenClients.find(endpoints, SECRETS, Secrets.class)
+                .map(all -> all.byName().get(name))
+                .orElse(null);
         if (own != null && endpoints.text("secret").isPresent()) {
             throw new ConfigurationException(endpoints.fullKey("secret") + " is set, but '" + name
                     + "' has an access of its own. Remove the setting, and give each service its access in code");

@@ -19,6 +19,9 @@ public record TxnEntry(
     /** The gid of the entry that holds the log's random id. That entry is no transaction. */
     public static final String IDENTITY = "coordkit:log-identity";
 
+    /** The gid of the entry that names the service to which the log belongs. That entry is no transaction. */
+    public static final String OWNER = "coordkit:log-owner";
+
     /** Stands for a participant or coordinator that does not exist, in entries that operators have made or must end. */
     public static final String OPERATOR = "coordkit-operator";
 

@@ -59,8 +59,8 @@ final class CoordinatorKilled implements Scenario {
                         Participants.INVENTORY,
                         TccSteps.of(
                                 (step, order) -> stock.onTry(step, units(order)),
-                                (step, order, none) -> stock.onConfirm(step, units(order), none),
-                                (step, order, none) -> stock.onCancel(step, units(order), none)))
+                                (step, order, none) -> stock.onConfirm(step, units(order), null),
+                                (step, order, none) -> stock.onCancel(step, units(order), null)))
                 .asks("orders", GrpcInquiries.endpoint(orders, access))
                 .open());
         CountDownLatch confirm = new CountDownLatch(1);

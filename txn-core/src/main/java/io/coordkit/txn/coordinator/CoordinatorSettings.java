@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.HiddenClients;
 import io.coordkit.internal.Modules;
 import io.coordkit.internal.Rehearsal;
 import io.coordkit.internal.ServiceFiles;
@@ -125,7 +126,10 @@ public final class CoordinatorSettings {
     private static TxnLog sqlLog(DataSource source, Settings settings) {
         Optional<String> schema = settings.text("schema");
         Rehearsal.end(settings);
-        return schema.map(name -> SqlTxnLog.using(source, name)).orElseGet(() -> SqlTxnLog.using(source));
+        TxnLog log = schema.map(name -> SqlTxnLog.using(source, name)).orElseGet(() -> SqlTxnLog.using(source));
+        HiddenClients.find(settings, HiddenClients.SERVICE, String.class)
+                .ifPresent(service -> LogOwner.require(log, service));
+        return log;
     }
 
     private static BranchEndpoint endpoint(String name, String address, Settings settings, Duration callTimeout) {

@@ -125,6 +125,10 @@ final class CoordinatorThreads {
         executeUnlessClosed(logThreads, task);
     }
 
+    boolean isClosed() {
+        return callThreads.isShutdown();
+    }
+
     /** Runs a task that calls a participant. If the coordinator is closed, drops the task. */
     void onCallThread(String participant, Runnable task) {
         executeUnlessClosed(

@@ -125,7 +125,7 @@ final class SecondPhase {
     }
 
     private void answered(TxnBranch branch, int attempt, @Nullable BranchReply reply, @Nullable Throwable failure) {
-        if (stopped && reply == null) {
+        if (reply == null && (stopped || runtime.threads().isClosed())) { // no attempt follows
             return;
         }
         note(branch, attempt, reply instanceof BranchReply.Done, Answers.line(reply, failure));

@@ -113,7 +113,7 @@ final class Guard<Q, R> {
                     Code.UNSUPPORTED,
                     call + " comes from log '" + home
                             + "', which this participant cannot ask for the outcome. It can only ask " + homes
-                            + ". Correct the log's name on the coordinators, by home(...) or the setting"
+                            + ". Correct the log's name on the coordinators, by name(...) of Coordkit.on, home(...) or the setting"
                             + " coordkit.tcc.home, or add asks(...) for that log to the participant");
         }
     }

@@ -127,7 +127,9 @@ final class TxnPages {
         Map<LogPosition, Dated> latest = new LinkedHashMap<>();
         entries.forEach(each -> latest.put(each.position(), each));
         return latest.values().stream()
-                .filter(each -> !each.entry().gid().equals(TxnEntry.IDENTITY) && hasParticipant(each.entry()))
+                .filter(each -> !List.of(TxnEntry.IDENTITY, TxnEntry.OWNER)
+                                .contains(each.entry().gid())
+                        && hasParticipant(each.entry()))
                 .filter(each -> hasCause(each.entry()))
                 .map(each -> TxnViews.row(each.entry(), each.now()))
                 .toList();
