@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,29 +129,17 @@ class OneObjectTest {
     }
 
     @Test
-    void close_rightAfterACommit_stillConfirms() throws Exception {
-        try (Bookshop shop = new Bookshop(Database.H2)) {
-            for (int i = 1; i <= 5; i++) {
-                try (Coordkit kit = Coordkit.on(shop.pool)
-                        .participant(STOCK, Bookshop.stock((step, book, reserved) -> LockSupport.parkNanos(50_000_000)))
-                        .open()) {
-                    sell(kit, "order-" + i, "book " + i).orElseThrow();
-                }
-                assertThat(shop.effects()).contains("sold book " + i);
-            }
-        }
-    }
-
-    @Test
-    void close_waitsForADelivery_whichCanStillOpenAPart() throws Exception {
+    void close_waitsForADelivery_whichCanStillOpenAPart_andGetItsConfirm() throws Exception {
         try (Bookshop shop = new Bookshop(Database.H2)) {
             CountDownLatch running = new CountDownLatch(1);
             CompletableFuture<Long> id = new CompletableFuture<>();
             CoordkitSetup setup = Coordkit.on(shop.pool);
-            Coordkit kit = setup.destination("mail", message -> {
+            Coordkit kit = setup.participant(STOCK, Bookshop.stock())
+                    .destination("mail", message -> {
                         running.countDown();
                         Thread.sleep(200);
                         id.complete(setup.kit().ids("mail").next());
+                        sell(setup.kit(), "order-1", "stamps");
                     })
                     .open();
             kit.outbox().inTransaction(connection -> kit.outbox().send(connection, "mail", null, new byte[0]));
@@ -161,6 +148,7 @@ class OneObjectTest {
             kit.close();
 
             assertThat(id).isCompletedWithValue(1L);
+            assertThat(shop.effects()).contains("sold stamps");
             assertThatThrownBy(kit::locks).hasMessageContaining("closed");
             assertThat(shop.pool.getHikariPoolMXBean().getActiveConnections()).isZero();
         }
