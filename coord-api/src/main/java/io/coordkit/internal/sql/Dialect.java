@@ -166,9 +166,7 @@ public interface Dialect {
     String nowMillisAfterWork();
 
     /** An expression for a text without the matches of a regular expression, which is the next argument. */
-    default String withoutMatches(String text) {
-        return "REGEXP_REPLACE(" + text + ", ?, '')";
-    }
+    String withoutMatches(String text);
 
     /** The end of a locking query that skips locked rows. Empty if the database cannot do that. */
     String skipLocked();

@@ -207,6 +207,11 @@ enum H2Dialect implements Dialect {
 
     /** H2 supports this only since 2.2.220. */
     @Override
+    public String withoutMatches(String text) {
+        return "REGEXP_REPLACE(" + text + ", ?, '')";
+    }
+
+    @Override
     public String skipLocked() {
         return "";
     }

@@ -306,6 +306,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public String withoutMatches(String text) {
+        return "REGEXP_REPLACE(" + text + ", ?, '')";
+    }
+
+    @Override
     public String skipLocked() {
         return " SKIP LOCKED";
     }
