@@ -101,5 +101,12 @@ public final class Secrets {
         HiddenException(String message) {
             super(message);
         }
+
+        /** The message already begins with the class of the original. */
+        @Override
+        @SuppressWarnings("OverrideThrowableToString")
+        public String toString() {
+            return String.valueOf(getMessage());
+        }
     }
 }

@@ -2,8 +2,6 @@ package io.coordkit.console;
 
 import io.coordkit.Coordkit;
 import io.coordkit.console.internal.Identity;
-import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Sections;
 import io.coordkit.console.internal.web.ConsoleServer;
 import io.coordkit.internal.Stores;
 import java.io.IOException;
@@ -48,7 +46,7 @@ public final class CoordConsole implements AutoCloseable {
 
     private static CoordConsole start(Coordkit kit, int port, boolean isReadOnly) throws IOException {
         Identity identity = Identity.ofRunning("", Stores.of(kit)::all);
-        return new CoordConsole(ConsoleServer.start(identity, Sections.of(LiveParts.of(kit)), port, isReadOnly, null));
+        return new CoordConsole(ConsoleServer.start(identity, kit, port, isReadOnly));
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,6 +33,12 @@ final class ConsoleCommand implements Subcommand {
         if (sections.isEmpty()) {
             throw new ConfigurationException("There are no settings that begin with coordkit. Name the application's"
                     + " file with --config, or the store with --uri");
+        }
+        if (call.application().uri().filter(uri -> uri.startsWith("jdbc:")).isPresent()) {
+            Stream.of("sagas", "outbox")
+                    .filter(part -> !call.application().has(part))
+                    .forEach(part -> call.message("If the database has the part '" + part
+                            + "', show it with: --set coordkit." + part + ".database=app:database"));
         }
         Identity identity = identity(call);
         CountDownLatch stopped = new CountDownLatch(1);

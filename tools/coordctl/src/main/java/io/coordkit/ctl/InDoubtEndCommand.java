@@ -126,7 +126,9 @@ final class InDoubtEndCommand implements Subcommand {
                 !logLost && desk.log().find(gid).filter(TxnEntry::needsOperator).isPresent();
         return result(
                 Kind.DONE,
-                "is decided: " + ended + (isStuck ? ". It still needs attention. See: " + TxnCommands.show(gid) : ""));
+                "is decided: " + ended + ". Branches in databases outside coordkit.two-phase.databases stay prepared"
+                        + (logLost ? "" : ", and the log lists the transaction as unfinished until a coordinator runs")
+                        + (isStuck ? ". It still needs attention. See: " + TxnCommands.show(gid) : ""));
     }
 
     private Result result(Kind kind, String text) {

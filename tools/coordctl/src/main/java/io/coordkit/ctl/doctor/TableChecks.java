@@ -184,7 +184,10 @@ final class TableChecks {
         String remedy = ("Apply the output of: coordctl schema --for "
                         + dialect.kind().name().toLowerCase(Locale.ROOT) + " --part "
                         + part.name().toLowerCase(Locale.ROOT))
-                + schema.map(name -> " --schema " + name).orElse("");
+                + schema.or(() -> Optional.of(table.schema())
+                                .filter(found -> dialect.kind() == DatabaseKind.POSTGRESQL && !found.equals("public")))
+                        .map(name -> " --schema " + name)
+                        .orElse("");
         if (mayCreate(table)) {
             list.warn(
                     "The table does not exist in " + table.schema() + ". The first start creates it."

@@ -78,6 +78,14 @@ final class ConfigFiles {
         loader.roots.forEach(loader::addImports);
         loader.profiles.addAll(Profiles.active(loader.sources()));
         loader.roots.forEach(loader::addImports);
+        Profiles.refuseMisspelt(
+                loader.profiles,
+                loader.roots.stream()
+                        .flatMap(Node::all)
+                        .map(node -> node.source)
+                        .toList(),
+                loader.loaded,
+                ignored);
         if (looksAround && given.get(LOCATION).isEmpty()) {
             new NearbyFiles(loader.locations).find(loader.profiles).forEach(loader::addPossible);
             Profiles.active(loader.sources()); // refuses if one of these files chooses other profiles

@@ -22,6 +22,7 @@ final class HarmlessKeys {
 
     /** Below {@code spring.datasource}. */
     static final Pattern OF_DATABASE = Pattern.compile("url|username|password|name|generateuniquename|driverclassname"
+            + "|initializationmode|platform|continueonerror|" + TUNING
             + "|type|connectionfetch|hikari(jdbcurl|username|password|schema|catalog)"
             + "|hikaridatasourceproperties(" + OF_DRIVERS + ")|(hikari|tomcat|dbcp2|druid)(" + OF_POOLS + ")");
 

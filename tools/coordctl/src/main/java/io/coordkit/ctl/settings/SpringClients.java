@@ -159,7 +159,7 @@ final class SpringClients {
         unlisted(client, isHarmless).ifPresent(written -> {
             throw new ConfigurationException(key + " is " + address + ", and coordctl cannot tell whether " + written
                     + " changes that store. If it does not, add --ignore '" + written + "'. Otherwise set " + override()
-                    + " to the address that the application logs after 'Store of'");
+                    + " to the address that the application logs after 'Store of'" + restOf(address));
         });
     }
 
@@ -233,6 +233,14 @@ final class SpringClients {
         }
     }
 
+    /** With an address of its own, the store gets nothing from Spring's settings. */
+    private String restOf(String address) {
+        return address.startsWith("app:redis")
+                ? ", with the account"
+                : ", with the account. For a database, also add --set " + start
+                        + "schema=NAME with the schema of the tables that the application logs";
+    }
+
     /** Participants have no setting for their database. */
     private String override() {
         return start.equals("coordkit.participants.") ? "--uri" : "the variable " + Keys.variable(key);
@@ -240,6 +248,6 @@ final class SpringClients {
 
     private ConfigurationException unknown(String address, String cause) {
         return new ConfigurationException(key + " is " + address + ", but " + cause + ". Check --profile, or set "
-                + override() + " to the address of the store");
+                + override() + " to the address of the store" + restOf(address));
     }
 }

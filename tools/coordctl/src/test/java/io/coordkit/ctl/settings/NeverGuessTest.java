@@ -63,6 +63,28 @@ class NeverGuessTest {
     }
 
     @Test
+    void misspeltProfile_isRefused_butNotOneWithoutSettings() throws IOException {
+        Files.writeString(folder.resolve("application-prod.yml"), "spring.data.redis.host: live");
+        String text = REDIS + "#---\nspring.config.activate.on-profile=staging\nspring.data.redis.host=test";
+
+        assertRefusedUntilIgnored(text, Map.of("SPRING_PROFILES_ACTIVE", "prodd"), "prodd");
+        assertRefusedUntilIgnored(text, Map.of("SPRING_PROFILES_ACTIVE", "stagin"), "stagin");
+        assertThat(read(text, Map.of("SPRING_PROFILES_ACTIVE", "prod,metrics"))
+                        .part("locks")
+                        .text("uri"))
+                .contains("redis://live:6379/0");
+    }
+
+    @Test
+    void remedyForADatabase_alsoNamesItsSchema() throws IOException {
+        Application application =
+                read(DATABASE + "spring.datasource.testWhileIdle=true\nspring.datasource.jndi-name=other", Map.of());
+
+        assertThatThrownBy(() -> application.part("locks"))
+                .hasMessageContainingAll("jndi-name", "COORDKIT_LOCKS_URI", "--set coordkit.locks.schema=NAME");
+    }
+
+    @Test
     void springCloudsOwnFile_isRefused() throws IOException {
         Path file = Files.writeString(folder.resolve("bootstrap.yml"), "spring.cloud.config.uri: http://config");
 

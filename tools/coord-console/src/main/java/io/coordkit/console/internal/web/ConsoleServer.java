@@ -2,8 +2,11 @@ package io.coordkit.console.internal.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.coordkit.Coordkit;
 import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.Sections;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.TransferThreads;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +43,13 @@ public final class ConsoleServer implements AutoCloseable {
     private static final int TOKEN_BYTES = 24;
 
     private final HttpServer server;
-    private final ConsoleHandler handler;
+    private final Supplier<ConsoleHandler> handler;
     private final @Nullable String operator;
     private final String token;
     private final SharedSecrets access;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private ConsoleServer(HttpServer server, ConsoleHandler handler, @Nullable String operator) {
+    private ConsoleServer(HttpServer server, Supplier<ConsoleHandler> handler, @Nullable String operator) {
         this.server = server;
         this.handler = handler;
         this.operator = operator;
@@ -70,6 +75,26 @@ public final class ConsoleServer implements AutoCloseable {
             throws IOException {
         Threads threads = Threads.ofOpener();
         ConsoleHandler handler = new ConsoleHandler(identity, sections, isReadOnly, threads);
+        return start(() -> handler, threads, port, operator);
+    }
+
+    /** Serves the parts of a kit, also those that it opens later. */
+    public static ConsoleServer start(Identity identity, Coordkit kit, int port, boolean isReadOnly)
+            throws IOException {
+        record Shown(int parts, ConsoleHandler handler) {}
+        Threads threads = Threads.ofOpener();
+        Supplier<Shown> look = () -> new Shown(
+                kit.openParts().size(),
+                new ConsoleHandler(identity, Sections.of(LiveParts.of(kit)), isReadOnly, threads));
+        AtomicReference<Shown> shown = new AtomicReference<>(look.get());
+        Supplier<ConsoleHandler> handler =
+                () -> shown.updateAndGet(last -> last.parts() == kit.openParts().size() ? last : look.get())
+                        .handler();
+        return start(handler, threads, port, null);
+    }
+
+    private static ConsoleServer start(
+            Supplier<ConsoleHandler> handler, Threads threads, int port, @Nullable String operator) throws IOException {
         TransferThreads.configureTheJdk();
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         HttpServer server = HttpServer.create(new InetSocketAddress(loopback, port), 0);
@@ -131,7 +156,7 @@ public final class ConsoleServer implements AutoCloseable {
             return Answer.error(
                     403, "The token is missing or outdated. Open the whole address that the console gave at its start");
         }
-        return handler.handle(request);
+        return handler.get().handle(request);
     }
 
     /** Scripts may send the token as a bearer token. */
