@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,9 @@ class RunOnceTest {
                     try {
                         Object answer = method.invoke(log, arguments);
                         if (failAfterDecision && method.getName().startsWith("decide")) {
+                            if (answer instanceof CompletionStage<?> writing) {
+                                writing.toCompletableFuture().join(); // or the coordinator's abort could come first
+                            }
                             failAfterDecision = false;
                             readsFail = true;
                             throw new TxnException("the answer is lost", null);
