@@ -23,7 +23,7 @@ final class HostedParticipants {
     private final Map<String, AutoCloseable> participants = new ConcurrentHashMap<>();
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
 
-    /** The own coordinator needs all participants, so none of them may ask it before. */
+    /** An answer runs a step, which may open the coordinator or the sagas. These need all participants, so none asks before. */
     private final CompletableFuture<Boolean> allOpen = new CompletableFuture<>();
 
     HostedParticipants(Declarations declared, PartSettings partSettings) {
@@ -60,8 +60,9 @@ final class HostedParticipants {
         declared.locals.forEach((name, local) -> {
             Map<String, InquiryEndpoint> logs = new TreeMap<>(declared.served.contains(name) ? others : Map.of());
             if (declared.own.contains(name)) {
-                logs.put(home, inquiry -> allOpen.thenCompose(open -> ownLog.ask(inquiry)));
+                logs.put(home, ownLog);
             }
+            logs.replaceAll((any, log) -> inquiry -> allOpen.thenCompose(open -> log.ask(inquiry)));
             AutoCloseable participant =
                     stores.part("participants." + name).open(() -> local.open(declared.database, settings, logs));
             opened.push(participant);

@@ -71,9 +71,7 @@ final class PartSettings {
     Settings participants() {
         Settings participants = all().below("participants");
         participants.refuseNamesOtherThan(Set.of("threads", "reservation-ttl", "retention", "schema", "logs"));
-        return all().text("schema")
-                .map(schema -> participants.withDefaults(Map.of("schema", schema)))
-                .orElse(participants);
+        return participants.withDefaults(Parts.shared(all()));
     }
 
     /** Returns the settings of each log that served participants ask, by its name. */

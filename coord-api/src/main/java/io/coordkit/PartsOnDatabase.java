@@ -68,7 +68,7 @@ final class PartsOnDatabase implements KitParts {
         return stores;
     }
 
-    /** Opens what is declared or set. Deliveries and calls of other services begin last, when all else is open. */
+    /** Opens what is declared or set. Destinations in this process and the server come last. */
     void start() {
         participants.open(stores, inquiry -> tcc().inquiries().ask(inquiry));
         if (settings.isSet("locks")) {
@@ -201,7 +201,7 @@ final class PartsOnDatabase implements KitParts {
         server.close();
         close(List.of(TwoPhase.class, Tcc.class));
         participants.close();
-        opensNothing = true;
+        opensNothing = true; // until here, a step may have opened any part, also a coordinator
         close(List.of(TwoPhase.class, Tcc.class, Sagas.class, Outbox.class));
         close(List.copyOf(slots.keySet()));
     }

@@ -18,12 +18,16 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TestCertificates;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.http.HttpAccess;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +138,52 @@ class OneObjectServicesTest {
             }
             assertThat(warehouseDb.effects()).containsExactly("reserved atlas", "sold atlas");
         }
+    }
+
+    @Test
+    void aConfirmDuringTheStart_opensTheCoordinator_withAllItsParticipants() throws Exception {
+        Coordkit first = warehouse("http").open();
+        try (first;
+                Coordkit shop = shop("http", first.port()).open()) {
+            shop.tcc()
+                    .begin("order-1")
+                    .timeout(PATIENCE)
+                    .run(tx -> {
+                        String reserved = tx.call(STOCK, "atlas");
+                        first.close();
+                        return reserved;
+                    })
+                    .orElseThrow();
+            CoordkitSetup setup = Coordkit.on(withSlowConnections(warehouseDb.pool));
+            // These open after the stock, and take seconds. Meanwhile the stock could ask the shop.
+            List<ParticipantType<String, String>> later = IntStream.range(10, 50)
+                    .mapToObj(number -> ParticipantType.of("z" + number, Codec.text(), Codec.text()))
+                    .toList();
+            later.forEach(type -> setup.participant(type, Bookshop.stock()));
+            ParticipantType<String, String> opensLast = later.get(later.size() - 1);
+            setup.serve(
+                            STOCK,
+                            Bookshop.stock((step, book, reserved) -> setup.kit().tcc()))
+                    .set("coordkit.participants.reservation-ttl", "100ms")
+                    .asks("shop", "http://localhost:" + shopPort, access("http", "shop"));
+
+            try (Coordkit warehouse = listening(setup, "http", "warehouse", 0).open()) {
+                Patiently.await(
+                        "the confirm", PATIENCE, () -> warehouseDb.effects().contains("sold atlas"));
+                assertThat(warehouse.tcc().begin("own-1").timeout(PATIENCE).run(tx -> tx.call(opensLast, "map")))
+                        .isInstanceOf(Outcome.Committed.class);
+            }
+        }
+    }
+
+    private static DataSource withSlowConnections(DataSource pool) {
+        return (DataSource) Proxy.newProxyInstance(
+                DataSource.class.getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getConnection")) {
+                        Thread.sleep(50);
+                    }
+                    return method.invoke(pool, arguments);
+                });
     }
 
     @ParameterizedTest

@@ -2,14 +2,10 @@ package io.coordkit.txn.core;
 
 import io.coordkit.CoordException.Kind;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.core.internal.PermanentEntry;
 import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.internal.TxnEntry;
-import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.spi.TxnProposal;
-import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -25,12 +21,7 @@ import java.util.function.Supplier;
  */
 @Deprecated(since = "0.1.0")
 public final class LogIdentity {
-    private static final String GID = TxnEntry.IDENTITY;
-    /** The first words of the entry's reason, which explain the entry to people who list transactions. */
-    private static final String REASON = "no transaction: this log is ";
-
-    /** The deadline of the entry. A log keeps an abort at least until its deadline, so it never deletes this one. */
-    private static final Instant NEVER = Instant.parse("9999-12-31T00:00:00Z");
+    private static final PermanentEntry ENTRY = new PermanentEntry(TxnEntry.IDENTITY, "no transaction: this log is");
 
     private static final int MARK_LENGTH = 4;
 
@@ -85,14 +76,10 @@ public final class LogIdentity {
      * @throws TxnException if the log did not answer
      */
     public static String of(TxnLog log, String coordinator) {
-        String reason = log.status(GID)
-                .map(TxnStatus::reason)
-                .orElseGet(() -> log.decide(proposal(coordinator)).reason());
-        return reason.substring(reason.lastIndexOf(' ') + 1);
+        return ENTRY.read(log).orElseGet(() -> ENTRY.write(log, newIdentity(), coordinator));
     }
 
-    private static TxnProposal proposal(String coordinator) {
-        String identity = Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), Character.MAX_RADIX);
-        return new TxnProposal(GID, Decision.abort(REASON + identity), NEVER, coordinator, List.of());
+    private static String newIdentity() {
+        return Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), Character.MAX_RADIX);
     }
 }
