@@ -42,6 +42,7 @@ class ModulesTest {
         Modules modules = on(
                 jar("coord-api-2.jar", "io.coordkit", "2"),
                 jar("coord-api-1.jar", "io.coordkit", "1"),
+                jar("txn-tcc-2.jar", "io.coordkit.txn.tcc", "2"),
                 jar("shaded.jar", "com.example.shop", "7"),
                 jar("samples.jar", "io.coordkit.samples", "1"));
 
