@@ -209,13 +209,21 @@ public final class WorkGate {
 
         /** Runs the work on this thread, and then closes the pass. */
         public <T extends @Nullable Object, E extends Exception> T run(Work<T, E> work) throws E {
+            try {
+                return runPart(work);
+            } finally {
+                close();
+            }
+        }
+
+        /** Runs a part of the work on this thread. The pass stays open. */
+        public <T extends @Nullable Object, E extends Exception> T runPart(Work<T, E> work) throws E {
             Pass before = CURRENT.get();
             CURRENT.set(this);
             try {
                 return work.run();
             } finally {
                 CURRENT.set(before);
-                close();
             }
         }
 

@@ -1,8 +1,10 @@
 package io.coordkit.outbox;
 
 /**
- * Receives the messages of an {@link Outbox}, for example to pass them to a broker. Several threads call it at the same
- * time, for different keys.
+ * Receives the messages of an {@link Outbox}. Several threads call it at the same time, for different keys.
+ *
+ * <p>A lambda that returns a future fits this interface too, but nothing waits for that future, and messages get lost.
+ * Use an {@link AsyncDestination} for such a client, or the module {@code coord-kafka} for Kafka.
  */
 @FunctionalInterface
 public interface Destination {

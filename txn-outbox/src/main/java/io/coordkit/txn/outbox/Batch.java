@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Claimed messages of one key, which one thread delivers in order. The batch ends at the first failure. Times are by
+ * Claimed messages of one key, which are delivered in order. The batch ends at the first failure. Times are by
  * {@link System#nanoTime}. Thread-safe; no method blocks.
  */
 final class Batch {
@@ -24,6 +24,7 @@ final class Batch {
     private int delivered;
     private @Nullable String error;
     private @Nullable Thread caller;
+    private boolean isCalling;
     private long callBegan;
     private boolean isLast;
     private boolean hasEnded;
@@ -55,13 +56,20 @@ final class Batch {
             return null;
         }
         caller = Thread.currentThread();
+        isCalling = true;
         callBegan = now;
         return messages.get(delivered);
+    }
+
+    /** The call continues without this thread, which must no longer be interrupted for it. */
+    synchronized void leaveThread() {
+        caller = null;
     }
 
     /** Records that the call has succeeded. Returns false if the batch has ended before. */
     synchronized boolean succeeded() {
         caller = null;
+        isCalling = false;
         if (!hasEnded) {
             delivered++;
         }
@@ -75,6 +83,7 @@ final class Batch {
      */
     synchronized boolean end(@Nullable String failure) {
         caller = null;
+        isCalling = false;
         return abort(failure);
     }
 
@@ -95,7 +104,7 @@ final class Batch {
     }
 
     private boolean isLate(long time, TimeLimits limits) {
-        return caller != null && time - callBegan >= limit(limits).toNanos();
+        return isCalling && time - callBegan >= limit(limits).toNanos();
     }
 
     private Duration limit(TimeLimits limits) {
@@ -118,7 +127,7 @@ final class Batch {
     /** Lets a running call finish, and starts no other. */
     synchronized void stop() {
         isLast = true;
-        hasEnded |= caller == null;
+        hasEnded |= !isCalling;
     }
 
     synchronized void renewed(long sent) {
@@ -133,9 +142,9 @@ final class Batch {
         return hasEnded;
     }
 
-    /** Whether a thread is in the destination's code. After an abort, this can last for any time. */
+    /** Whether the destination has not answered a call yet. After an abort, this can last for any time. */
     synchronized boolean isCalling() {
-        return caller != null;
+        return isCalling;
     }
 
     synchronized List<Stored> delivered() {

@@ -91,9 +91,9 @@ final class Claims {
         return call(session -> session.first(row -> row.getBytes(1), query, number, claim));
     }
 
-    /** Extends the lease, and returns whether all messages still have this claim. */
-    boolean renew(long claim, List<Long> numbers) {
-        return update("due_ms = " + sql.now + " + ?", List.of(leaseMillis), claim, numbers) == numbers.size();
+    /** Extends the lease of those messages that still have this claim. */
+    void renew(long claim, List<Long> numbers) {
+        update("due_ms = " + sql.now + " + ?", List.of(leaseMillis), claim, numbers);
     }
 
     /** Deletes messages that were delivered. */
@@ -120,16 +120,16 @@ final class Claims {
         return call(session -> session.update(update, error, never, message.number(), message.claim())) == 1;
     }
 
-    private int update(String changes, List<Object> values, long claim, List<Long> numbers) {
-        return write("UPDATE " + sql.byNumber() + " SET " + changes, values, claim, numbers);
+    private void update(String changes, List<Object> values, long claim, List<Long> numbers) {
+        write("UPDATE " + sql.byNumber() + " SET " + changes, values, claim, numbers);
     }
 
-    private int write(String beginning, List<Object> values, long claim, List<Long> numbers) {
+    private void write(String beginning, List<Object> values, long claim, List<Long> numbers) {
         if (numbers.isEmpty()) {
-            return 0;
+            return;
         }
         String statement = beginning + " WHERE " + sql.among(numbers) + " AND claim = ?";
-        return call(session -> session.update(statement, values, sql.numbers(numbers), claim));
+        call(session -> session.update(statement, values, sql.numbers(numbers), claim));
     }
 
     private <T> T call(Lane.Work<T> work) {

@@ -12,11 +12,15 @@ import java.util.stream.Collectors;
 /**
  * The batches that one sender has claimed. Stores their results, renews their leases, and decides how many messages the
  * sender may claim. That number grows while the destination is fast. If it is slow, the sender claims only what its
- * threads can start at once, and leaves the rest to other processes. Used only by the sender's thread.
+ * threads can start at once, and leaves the rest to other processes. A destination that acknowledges later needs no
+ * thread while it waits, so it always gets the greatest number. Used only by the sender's thread.
  */
 final class OpenBatches {
     private static final int MOST_MESSAGES = 2048;
     private static final long FAST = Duration.ofMillis(250).toNanos();
+
+    /** A batch has only one message in flight. Small batches leave room for many keys. */
+    private static final int PER_ASYNC_KEY = 16;
 
     /** After this many failures in a row, the destination counts as down. */
     private static final int OUTAGE = 64;
@@ -31,6 +35,7 @@ final class OpenBatches {
 
     private final Map<Attempt, Load> loads = new EnumMap<>(Attempt.class);
     private final int threads;
+    private final int leastWindow;
 
     /** Whether a call has outlasted its turn. */
     private boolean hasSlowCall;
@@ -49,7 +54,8 @@ final class OpenBatches {
         this.claims = parts.claims();
         this.calls = calls;
         this.threads = calls.concurrency.usual();
-        this.window = 2 * threads;
+        this.leastWindow = calls.isAsync() ? MOST_MESSAGES : threads;
+        this.window = Math.min(MOST_MESSAGES, 2 * leastWindow);
     }
 
     /** The number of messages that the sender may claim now for such attempts. */
@@ -60,7 +66,7 @@ final class OpenBatches {
         if (kind == Attempt.SUSPECT) {
             return calls.waiting(kind) == 0 && parts.suspects().isFree() ? 1 : 0;
         }
-        if (kind == Attempt.REPEAT && calls.concurrency.most() <= 2) {
+        if (kind == Attempt.REPEAT && calls.concurrency.most() <= 2 && !calls.isAsync()) {
             return 1 - calls.unfinished(kind); // so few threads have no reserve for first attempts
         }
         // Stuck calls count too, and batches that were given back but are still in the queue for a thread.
@@ -78,7 +84,10 @@ final class OpenBatches {
 
     /** The greatest size of a batch, which leaves room for the other threads. */
     int perKey() {
-        return isDown() ? 1 : window / threads;
+        if (isDown()) {
+            return 1;
+        }
+        return calls.isAsync() ? PER_ASYNC_KEY : window / threads;
     }
 
     boolean isDown() {
@@ -121,13 +130,20 @@ final class OpenBatches {
             }
             calls.limit(batch, now);
         }
-        for (Batch batch : open.values()) {
-            if (!batch.hasEnded()
-                    && now - batch.leaseBegan() >= renewal
-                    && claims.renew(batch.claim, Stored.numbers(batch.messages))) {
-                batch.renewed(now);
-            }
-        }
+        open.values().stream()
+                .filter(batch -> !batch.hasEnded() && now - batch.leaseBegan() >= renewal)
+                .collect(Collectors.groupingBy(batch -> batch.claim))
+                .forEach((claim, batches) -> renew(claim, batches, now));
+    }
+
+    /** If a part of the claim is lost, the rest is still renewed. These batches are stopped, and begin no further call. */
+    private void renew(long claim, List<Batch> batches, long now) {
+        claims.renew(
+                claim,
+                Stored.numbers(batches.stream()
+                        .flatMap(batch -> batch.messages.stream())
+                        .toList()));
+        batches.forEach(batch -> batch.renewed(now));
     }
 
     /**
@@ -185,7 +201,7 @@ final class OpenBatches {
             stuck.put(batch.key(), batch);
         }
         int change = System.nanoTime() - batch.claimed < FAST ? size : -size;
-        window = Math.max(threads, Math.min(MOST_MESSAGES, window + change));
+        window = Math.max(leastWindow, Math.min(MOST_MESSAGES, window + change));
         if (!batch.delivered().isEmpty()) {
             failuresInARow = 0;
         } else if (batch.error().isPresent() && !isDown()) {

@@ -87,6 +87,18 @@ final class Reports {
                 name);
     }
 
+    void unanswered(Stored stored) {
+        if (lateReturns.tryPass()) {
+            log.warn(
+                    "Message {} to '{}' is not acknowledged after {}. It is not lost. Its key waits until the"
+                            + " destination's client succeeds or gives up. Check that the destination is reachable."
+                            + " If its client has no time limit, set one, and restart the process",
+                    stored.id(),
+                    name,
+                    parts.timeLimits().after(stored.lastError()));
+        }
+    }
+
     void stopped(Stored stored) {
         parts.observer().on(new Events.MessageFailed(name, stored.id(), stored.failures() + 1, Deaths.ERROR));
         log.error(

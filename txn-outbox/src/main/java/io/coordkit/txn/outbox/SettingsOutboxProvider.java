@@ -143,7 +143,8 @@ public final class SettingsOutboxProvider implements OutboxProvider {
                 .orElseThrow(() -> ServiceFiles.notFound(
                         DestinationProvider.class,
                         "No module on the class path reaches " + what + " by the scheme '" + scheme + "'; for grpc "
-                                + Modules.add("txn-grpc") + ", for http " + Modules.add("txn-http")))
+                                + Modules.add("txn-grpc") + ", for http " + Modules.add("txn-http") + ", for kafka "
+                                + Modules.add("coord-kafka")))
                 .open(uri, endpoints, limit);
     }
 }

@@ -10,6 +10,7 @@ import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
@@ -31,8 +32,8 @@ import javax.sql.DataSource;
  * <ul>
  *   <li>{@code database}: a JDBC URL, or {@code app:} and the name of a data source. A URL can have {@code user},
  *       {@code password} and {@code password-file}
- *   <li>{@code destinations.<name>}: the URI of a service, or {@code app:} and the name of a {@link Destination} or a
- *       gRPC channel. {@code endpoints.*} has the settings of the transports
+ *   <li>{@code destinations.<name>}: the URI of a service or a Kafka topic, or {@code app:} and the name of a
+ *       {@link Destination} or a gRPC channel. {@code endpoints.*} has the settings of the transports
  *   <li>{@code schema}, {@code poll-interval}, {@code lease}, {@code call-timeout}, {@code retry-first},
  *       {@code retry-max}, {@code concurrency} and {@code inbox-retention}: see {@link Builder}
  * </ul>
@@ -57,6 +58,7 @@ public final class SqlOutbox {
         private static final Duration DAY = Duration.ofDays(1);
         private static final int MOST_THREADS = 256;
         private static final int USUAL_THREADS = 8;
+        private static final int ASYNC_THREADS = 3;
 
         /** Two spare connections, one for a repeat, and one for the application. */
         private static final int OTHER_CONNECTIONS = 4;
@@ -105,7 +107,8 @@ public final class SqlOutbox {
 
         /**
          * Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. Each repeat after
-         * a timeout gets twice the time, up to eight times this limit.
+         * a timeout gets twice the time, up to eight times this limit. For an {@link AsyncDestination}, this time only
+         * causes a warning.
          */
         public Builder callTimeout(Duration limit) {
             callTimeout = within("call-timeout", limit, SHORTEST, DAY);
@@ -129,7 +132,8 @@ public final class SqlOutbox {
          * attempts and repeats each leave an eighth to the other kind, and at least one call.
          *
          * <p>By default, there are 8 calls, or fewer for a function if the pool has fewer than 12 connections. While
-         * calls hang outside the database, up to 128 first attempts and 128 repeats run.
+         * calls hang outside the database, up to 128 first attempts and 128 repeats run. An {@link AsyncDestination}
+         * gets 3 calls, and the messages that only wait for its acknowledgement do not count.
          */
         public Builder concurrency(int calls) {
             if (calls < 1 || calls > MOST_THREADS) {
@@ -198,6 +202,9 @@ public final class SqlOutbox {
 
         /** A function may wait for a locked row, and must not take all connections of the application then. */
         private static ShareLimit defaultConcurrency(Destination destination, Lane lane) {
+            if (destination instanceof AsyncDestination) {
+                return ShareLimit.exactly(ASYNC_THREADS);
+            }
             if (destination instanceof RemoteDestination) {
                 return ShareLimit.growing(USUAL_THREADS, () -> 0);
             }
