@@ -51,6 +51,7 @@
     <module>tools/coordctl</module>
     <module>integrations/coord-codecs</module>
     <module>integrations/coord-hibernate</module>
+    <module>integrations/coord-kafka</module>
     <module>integrations/coord-micrometer</module>
     <module>integrations/coord-spring</module>
     <module>integrations/coord-spring-boot-starter</module>
@@ -91,6 +92,7 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <!-- The oldest supported version, that of Spring Boot 3.5. -->
     <lettuce.version>6.6.0.RELEASE</lettuce.version>
     <!-- The oldest supported version, that of Spring Boot 3.5. -->
@@ -703,6 +705,7 @@
         <module>compatibility</module>
         <module>benchmarks</module>
         <module>examples</module>
+        <module>examples/kafka</module>
         <module>examples/spring</module>
       </modules>
     </profile>

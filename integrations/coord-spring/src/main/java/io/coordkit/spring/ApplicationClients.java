@@ -17,6 +17,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -81,6 +82,11 @@ final class ApplicationClients {
         return redis.address(client);
     }
 
+    /** Returns the settings of the only or primary factory of Kafka's producers. Empty if there is none. */
+    Map<String, Object> kafkaProducer() {
+        return isPresent("org.springframework.kafka.core.ProducerFactory") ? Kafka.producerSettings(beans) : Map.of();
+    }
+
     private boolean isPresent(String type) {
         return ClassUtils.isPresent(type, beans.getBeanClassLoader());
     }
@@ -126,6 +132,16 @@ final class ApplicationClients {
                     || (!isJoining && client.getClass() == LazyConnectionDataSourceProxy.class);
             DataSource target = isForTransactions ? ((DelegatingDataSource) client).getTargetDataSource() : null;
             return target == null ? client : unwrapped(target, isJoining);
+        }
+    }
+
+    /** Is only loaded if {@code spring-kafka} is on the class path. */
+    private static final class Kafka {
+        /** Unlike the properties, the factory also knows SSL bundles, service connections and customizers. */
+        static Map<String, Object> producerSettings(ConfigurableListableBeanFactory beans) {
+            ProducerFactory<?, ?> factory =
+                    beans.getBeanProvider(ProducerFactory.class).getIfUnique();
+            return factory == null ? Map.of() : factory.getConfigurationProperties();
         }
     }
 

@@ -9,6 +9,7 @@ import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.internal.KafkaSettings;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -73,7 +74,12 @@ final class CoordkitParts {
 
     /** Opens the outbox or the sagas. */
     Coordkit hosted(String part, String bean, Framework host) {
-        return open(part + ".", bean, Map.of(), Map.of(Framework.CLIENT, host));
+        boolean usesKafka = settings.entrySet().stream()
+                .anyMatch(setting -> setting.getKey().startsWith(part + ".destinations.")
+                        && setting.getValue().matches("\\s*kafka:[^/].*"));
+        // Beans are found on this thread. The one that opens the part would wait for Spring's lock.
+        KafkaSettings kafka = new KafkaSettings(usesKafka ? clients.kafkaProducer() : Map.of());
+        return open(part + ".", bean, Map.of(), Map.of(Framework.CLIENT, host, KafkaSettings.CLIENT, kafka));
     }
 
     /** Returns the data source of the outbox or the sagas. Null if their database is no bean. */

@@ -23,6 +23,10 @@ final class StartChecks {
                 .anyMatch(key -> values.getOrDefault(key, "app:").startsWith("app:"))) {
             values.keySet().removeIf(REMOTE.asMatchPredicate());
         }
+        // The archive has no client for Kafka.
+        values.entrySet()
+                .removeIf(setting -> setting.getKey().startsWith("coordkit.outbox.destinations.")
+                        && setting.getValue().strip().startsWith("kafka:"));
         String worker = "coordkit." + part + ".worker";
         if (application.keys(part).contains(worker)
                 && values.getOrDefault(worker, "ordinal").equalsIgnoreCase("ordinal")) {

@@ -1,6 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.ConfigText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -28,7 +29,7 @@ final class ConfigTree {
                     continue;
                 }
                 try {
-                    values.put(key, SettingFile.text(file).strip());
+                    values.put(key, ConfigText.read(file).strip());
                 } catch (ConfigurationException e) {
                     sources.add(Source.of(file.toString(), Map.of(key, "\0"))
                             .possible(new Source.Doubt(file.toString(), "make it a text that this user may read")));

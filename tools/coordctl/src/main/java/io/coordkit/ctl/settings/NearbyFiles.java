@@ -1,5 +1,6 @@
 package io.coordkit.ctl.settings;
 
+import io.coordkit.config.internal.ConfigText;
 import io.coordkit.ctl.settings.Locations.Place;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ record NearbyFiles(Locations locations) {
                 .flatMap(folder -> bootstrap.inFolder(home.resolve(folder), "").stream())
                 .map(Place::path)
                 .filter(file -> !locations.ignored().contains(file.toString()))
-                .filter(file -> SettingFile.text(file).contains("spring"))
+                .filter(file -> ConfigText.read(file).contains("spring"))
                 .findFirst()
                 .ifPresent(file -> {
                     throw Locations.refusal(file.toString(), "coordctl does not follow Spring Cloud");

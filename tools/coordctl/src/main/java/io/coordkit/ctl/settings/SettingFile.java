@@ -1,30 +1,16 @@
 package io.coordkit.ctl.settings;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.coordkit.ConfigurationException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.coordkit.config.internal.ConfigText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Reads a properties or YAML file. Messages never quote the file, because any line may contain a password. */
 final class SettingFile {
-    private static final int MOST_BYTES = 1024 * 1024;
     private static final Pattern NEXT_DOCUMENT = Pattern.compile("(?m)^[#!]---[ \\t]*$");
     private static final Pattern NESTED_KEY = Pattern.compile("(?m)^(coordkit|spring):[ \\t]*(#.*)?$");
 
@@ -36,7 +22,7 @@ final class SettingFile {
      * @param ending counts in place of the file's own, unless it is empty
      */
     static List<Map<String, String>> read(Path file, String ending) {
-        String text = text(file);
+        String text = ConfigText.read(file);
         String name = (file + ending).toLowerCase(Locale.ROOT);
         if (name.endsWith(".xml")) {
             throw new ConfigurationException("coordctl cannot read " + file + ". Convert it to properties or YAML");
@@ -47,53 +33,10 @@ final class SettingFile {
         return isYaml ? YamlDocuments.parse(file.toString(), text) : properties(file, text);
     }
 
-    static String text(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-            if (bytes.length > MOST_BYTES) {
-                throw new ConfigurationException(file + " has more than 1 MB. Name a properties or YAML file");
-            }
-            String text = decode(bytes);
-            if (text.indexOf('\0') >= 0) {
-                throw new ConfigurationException(file + " is no text. Name a properties or YAML file in UTF-8");
-            }
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (NoSuchFileException e) {
-            throw new ConfigurationException("The file " + file + " does not exist", e);
-        } catch (IOException e) {
-            throw new ConfigurationException("The file " + file + " cannot be read: " + e, e);
-        }
-    }
-
-    /** UTF-16 begins with its mark, or with an ASCII character, which has a zero byte. */
-    private static String decode(byte[] bytes) {
-        int start = bytes.length < 2 ? 0x2020 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
-        if (start == 0xfeff || start < 0x100) {
-            return new String(bytes, UTF_16BE);
-        }
-        if (start == 0xfffe || (start & 0xff) == 0) {
-            return new String(bytes, UTF_16LE);
-        }
-        try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            return new String(bytes, ISO_8859_1);
-        }
-    }
-
     private static List<Map<String, String>> properties(Path file, String text) {
         List<Map<String, String>> documents = new ArrayList<>();
         for (String document : NEXT_DOCUMENT.split(text, -1)) {
-            Properties properties = new Properties();
-            try {
-                properties.load(new StringReader(document));
-            } catch (IOException | IllegalArgumentException e) {
-                throw new ConfigurationException(
-                        file + " has a malformed Unicode escape. Write each backslash in a value twice", e);
-            }
-            Map<String, String> values = new TreeMap<>();
-            properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
-            documents.add(values);
+            documents.add(ConfigText.properties(file, document));
         }
         return documents;
     }

@@ -1,0 +1,92 @@
+package io.coordkit.kafka;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
+import io.coordkit.kafka.internal.KafkaDestinationProvider;
+import io.coordkit.testkit.TestSize;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Settings are checked at the start, without a broker. */
+class KafkaSettingsTest {
+    private static void open(String uri) throws URISyntaxException {
+        new KafkaDestinationProvider()
+                .open(new URI(uri), Settings.NONE, Duration.ofSeconds(30))
+                .close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"acks, 0, Set acks=all", "acks, 1, Set acks=all", "transactional.id, shop, without transactions"})
+    void producerThatCanLoseAcknowledgedRecords_isRefused(String key, String value, String remedy) {
+        Map<String, String> settings = Map.of("bootstrap.servers", "127.0.0.1:9092", key, value);
+        assertThatThrownBy(() -> KafkaMessages.destination(new MockProducer<>(), settings, "orders"))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("'orders'", key, remedy);
+    }
+
+    @Test
+    void emptySettings_areRefused() {
+        assertThatThrownBy(() -> KafkaMessages.destination(new MockProducer<>(), Map.of(), "orders"))
+                .hasMessageContaining("Pass all settings");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void firstLineOfAFile_countsAfterAByteOrderMark(Charset charset, @TempDir Path folder) throws IOException {
+        Path file =
+                Files.writeString(folder.resolve("my producer"), "\uFEFFlinger.ms = soon\r\nacks = -1 \r\n", charset);
+        assertThatThrownBy(() -> open(
+                        "kafka://127.0.0.1:9092/orders?config=" + file.toUri().getRawPath()))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("linger.ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kafka://a:9092, is malformed",
+        "kafka://a/orders, is malformed",
+        "kafka://shop:hush@a:9092/orders, is malformed",
+        "kafka://a:9092/orders?password=hush, is malformed",
+        "kafka://a:9092/.., 1 to 249",
+        "kafka://a:9092/orders?config=missing.properties, does not exist",
+        "kafka:orders, has no brokers"
+    })
+    void wrongUri_isRefusedWithoutItsPassword(String uri, String reason) {
+        assertThatThrownBy(() -> open(uri))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void anyWellFormedUri_opensWithoutItsBrokers_andAStrayCharacterIsRefused() throws URISyntaxException {
+        Random random = new Random(TestSize.seed(KafkaSettingsTest.class));
+        for (int i = 0; i < 100; i++) {
+            String address = random.ints(1 + random.nextInt(5), 1, 65_536)
+                    .mapToObj(port -> "broker_" + port + ".invalid:" + port)
+                    .collect(Collectors.joining(",", "", "/orders.v" + random.nextInt()));
+            open("kafka://" + address);
+
+            StringBuilder broken = new StringBuilder(address)
+                    .insert(random.nextInt(address.length() + 1), "@/?#&;=:".charAt(random.nextInt(8)));
+            assertThatThrownBy(() -> open("kafka://" + broken), broken.toString())
+                    .isInstanceOf(ConfigurationException.class);
+        }
+    }
+}

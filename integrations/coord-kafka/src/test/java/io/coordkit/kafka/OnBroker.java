@@ -1,0 +1,100 @@
+package io.coordkit.kafka;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.internal.KafkaBroker;
+import io.coordkit.testkit.server.Servers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker for the test class, and a PostgreSQL database for each test. */
+abstract class OnBroker {
+    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final String DESTINATION = "coordkit.outbox.destinations.";
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    static Path folder;
+
+    @AutoClose
+    static KafkaBroker broker;
+
+    @AutoClose
+    static Admin admin;
+
+    @AutoClose
+    HikariDataSource pool;
+
+    @BeforeAll
+    static void startBroker() throws IOException {
+        broker = KafkaBroker.start(folder, "auto.create.topics.enable=false");
+        admin = Admin.create(Map.of("bootstrap.servers", broker.address()));
+    }
+
+    @BeforeEach
+    final void createDatabase() {
+        pool = pool(Servers.shared()
+                .postgreSql()
+                .createDatabase("kafka_" + UUID.randomUUID().toString().replace('-', '_')));
+    }
+
+    static HikariDataSource pool(String url) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(url);
+        return pool;
+    }
+
+    static void createTopic(String name, Map<String, String> settings) throws Exception {
+        admin.createTopics(List.of(new NewTopic(name, 4, (short) 1).configs(settings)))
+                .all()
+                .get();
+    }
+
+    /** Returns all records of the topic, those of each partition in their order. */
+    static List<ConsumerRecord<String, String>> records(String topic) {
+        List<TopicPartition> partitions = IntStream.range(0, 4)
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
+        try (Consumer<String, String> consumer = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", broker.address()), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(partitions);
+            consumer.seekToBeginning(partitions);
+            long count = consumer.endOffsets(partitions).values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+            Patiently.await("the records of " + topic, PATIENCE, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+                return records.size() >= count;
+            });
+        }
+        return records;
+    }
+
+    final long number(String query) {
+        return Jdbi.create(pool)
+                .withHandle(sql -> sql.select(query).mapTo(long.class).one());
+    }
+
+    final void awaitEmptyOutbox() {
+        Patiently.await("an empty outbox", PATIENCE, () -> number("SELECT COUNT(*) FROM coordkit_outbox") == 0);
+    }
+}
