@@ -32,6 +32,12 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- Spring Kafka and Spring Integration ask for different ones. -->
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-observation</artifactId>
+        <version>1.18.1</version>
+      </dependency>
+      <dependency>
         <!-- Lettuce, Redisson and Spring Integration ask for different ones. -->
         <groupId>io.projectreactor</groupId>
         <artifactId>reactor-core</artifactId>
@@ -98,6 +104,10 @@
     <dependency>
       <groupId>io.coordkit</groupId>
       <artifactId>coord-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
+      <artifactId>coord-kafka</artifactId>
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
@@ -206,6 +216,12 @@
       <version>3.18.0</version>
     </dependency>
     <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+      <version>${kafka.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
     </dependency>
@@ -278,6 +294,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-kafka</artifactId>
+      <version>${spring-boot.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-sql</artifactId>
       <version>${spring-boot.version}</version>
     </dependency>
@@ -310,6 +331,11 @@
       <groupId>org.springframework.modulith</groupId>
       <artifactId>spring-modulith-events-jdbc</artifactId>
       <version>${spring-modulith.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.modulith</groupId>
+      <artifactId>spring-modulith-events-kafka</artifactId>
+      <version>2.0.3</version>
     </dependency>
   </dependencies>
 

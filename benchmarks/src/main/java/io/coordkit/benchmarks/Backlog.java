@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
  * during a measurement. Not thread-safe.
  */
 final class Backlog {
-    private static final String DESTINATION = "backlog";
+    static final String DESTINATION = "backlog";
     private static final int THREADS = 16;
     /** The ids ascend, as those of the outbox do. */
     private static final String INSERT = """

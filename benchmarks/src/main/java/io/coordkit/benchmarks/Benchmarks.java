@@ -85,6 +85,9 @@ public final class Benchmarks {
         if (isNamed(chosen, "MessageTable")) {
             show(tables, MessageTable.measure()::print);
         }
+        if (isNamed(chosen, "KafkaTable")) {
+            show(tables, KafkaTable.measure()::print);
+        }
         if (isNamed(chosen, "BacklogTable")) {
             show(tables, BacklogTable.measure()::print);
         }

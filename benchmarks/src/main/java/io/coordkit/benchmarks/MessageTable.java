@@ -33,7 +33,7 @@ final class MessageTable {
         try (SqlServer server = Database.POSTGRESQL.start();
                 Bank bank = Bank.create(server.createDatabase("bank"));
                 Outbox outbox = SqlOutbox.builder(bank.pool()).open();
-                ModulithMessages modulith = new ModulithMessages(bank, traffic);
+                ModulithMessages modulith = ModulithMessages.toListener(bank, traffic);
                 MinimalMessages minimal = new MinimalMessages(bank, traffic)) {
             Map<String, Workers> programs = RateTable.programs(
                     OutboxMessages.through(outbox, bank, traffic, false), "Modulith", modulith.workers());
@@ -78,7 +78,7 @@ final class MessageTable {
         });
     }
 
-    private static boolean isEmpty(Bank bank, String table) {
+    static boolean isEmpty(Bank bank, String table) {
         try {
             return bank.number("SELECT COUNT(*) FROM " + table) == 0;
         } catch (SQLException e) {

@@ -5,13 +5,18 @@ import io.coordkit.benchmarks.Traffic.Payment;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.kafka.support.ProducerListener;
 import org.springframework.modulith.events.ApplicationModuleListener;
+import org.springframework.modulith.events.EventExternalizationConfiguration;
+import org.springframework.modulith.events.RoutingTarget;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
@@ -46,6 +51,17 @@ final class ModulithMessages implements AutoCloseable {
         public void send(Payment payment) throws SQLException {
             traffic.send(DataSourceUtils.getConnection(source), payment, same -> events.publishEvent(payment));
         }
+    }
+
+    /** Not final, because Spring extends it. */
+    static class Receiver {
+        private final DataSource source;
+        private final Traffic traffic;
+
+        Receiver(DataSource source, Traffic traffic) {
+            this.source = source;
+            this.traffic = traffic;
+        }
 
         @ApplicationModuleListener
         public void receive(Payment payment) throws SQLException {
@@ -53,13 +69,45 @@ final class ModulithMessages implements AutoCloseable {
         }
     }
 
-    ModulithMessages(Bank bank, Traffic traffic) {
+    static ModulithMessages toListener(Bank bank, Traffic traffic) {
+        ModulithMessages modulith =
+                new ModulithMessages(bank, traffic, Map.of("spring.modulith.events.externalization.enabled", "false"));
+        modulith.context.registerBean(Receiver.class, () -> new Receiver(bank.pool(), traffic));
+        modulith.context.refresh();
+        return modulith;
+    }
+
+    /** Externalizes each event, with the account as its key. */
+    static ModulithMessages toKafka(Bank bank, Traffic traffic, String brokers, String topic) {
+        ModulithMessages modulith =
+                new ModulithMessages(bank, traffic, Map.of("spring.kafka.bootstrap-servers", brokers));
+        modulith.context.registerBean(
+                EventExternalizationConfiguration.class,
+                () -> EventExternalizationConfiguration.externalizing()
+                        .selectByType(Payment.class)
+                        .route(
+                                Payment.class,
+                                payment -> RoutingTarget.forTarget(topic).andKey(Integer.toString(payment.account())))
+                        .build());
+        modulith.context.registerBean(Acknowledgements.class, () -> new Acknowledgements(traffic));
+        modulith.context.refresh();
+        return modulith;
+    }
+
+    private record Acknowledgements(Traffic traffic) implements ProducerListener<Object, Object> {
+        @Override
+        public void onSuccess(ProducerRecord<Object, Object> record, RecordMetadata position) {
+            traffic.delivered();
+        }
+    }
+
+    private ModulithMessages(Bank bank, Traffic traffic, Map<String, Object> ofDestination) {
         this.traffic = traffic;
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("benchmark", SETTINGS));
+        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("destination", ofDestination));
         context.getBeanFactory().registerSingleton("dataSource", bank.pool());
         context.registerBean(Payments.class, () -> new Payments(bank.pool(), traffic, context));
         context.register(Application.class);
-        context.refresh();
     }
 
     Workers workers() {

@@ -19,6 +19,11 @@ final class OutboxMessages {
             Payment payment = message.read(Payment.CODEC);
             bank.commit(connection -> traffic.receive(connection, payment));
         });
+        return sending(outbox, destination, traffic, hasKeys);
+    }
+
+    /** Returns the work that sends to a destination. */
+    static Workers sending(Outbox outbox, String destination, Traffic traffic, boolean hasKeys) {
         return traffic.repeating(payment -> outbox.inTransaction(connection -> {
             String key = hasKeys ? Integer.toString(payment.account()) : null;
             traffic.send(connection, payment, same -> outbox.send(same, destination, key, Payment.CODEC, payment));

@@ -70,6 +70,11 @@ final class Traffic {
             recorded.add((System.nanoTime() - committed) / 1e6);
         }
         Bank.update(connection, Bank.CONFIRM, payment.account());
+        delivered();
+    }
+
+    /** Counts a delivery without any work of a receiver. */
+    void delivered() {
         room.release();
     }
 

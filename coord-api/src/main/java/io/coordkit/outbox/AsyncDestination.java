@@ -26,6 +26,7 @@ public interface AsyncDestination extends Destination {
 
     /** Sends the message, and waits for its acknowledgement. The outbox calls {@link #send} instead. */
     @Override
+    @SuppressWarnings("FunctionalInterfaceMethodChanged") // waiting is the purpose, and Destination warns of the trap
     default void deliver(Message message) throws Exception {
         try {
             send(message).toCompletableFuture().get();
