@@ -84,7 +84,7 @@ final class OpenWork {
                 + admin.blocked(backlog.destination(), "", 1).stream()
                         .findFirst()
                         .map(failed -> why(failed.lastError()))
-                        .orElse(". None has failed, so check that a process delivers to that name");
+                        .orElse(". None has failed, so check that a process delivers to that name, and gets answers");
     }
 
     private static String why(String error) {

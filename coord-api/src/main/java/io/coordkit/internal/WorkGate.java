@@ -160,13 +160,13 @@ public final class WorkGate {
             gate.hasExpiredWork = true;
             expired.forEach(Pass::expire);
             log.warn(
-                    "{} closes while {} calls of the application's code still run. Their transactions will be rolled"
-                            + " back. {}",
+                    "{} closes while {} calls of the application's code still run or wait for an answer. A transaction"
+                            + " that is open in such a call will be rolled back. {}",
                     gate.part,
                     expired.size(),
                     gate.isForCallers
                             ? "Their callers get a failure"
-                            : "Another process or the next start repeats them");
+                            : "Another process or the next start repeats these calls");
         });
     }
 

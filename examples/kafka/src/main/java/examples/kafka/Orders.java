@@ -39,8 +39,7 @@ public class Orders {
                 .destination("orders", KafkaMessages.destination(producer, settings, "shop.orders"))
                 .open();
 
-        try (producer;
-                kit;
+        try (kit;
                 Connection connection = dataSource.getConnection()) {
             connection.setAutoCommit(false);
             for (String order : List.of("order-1", "order-2", "order-3")) {
@@ -56,6 +55,8 @@ public class Orders {
                 }
             }
             kit.awaitIdle(Duration.ofMinutes(1)); // only because this program ends afterwards
+        } finally {
+            producer.close(Duration.ZERO); // what is not acknowledged is still in the outbox
         }
     }
 

@@ -6,6 +6,8 @@ import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.Codec;
 import java.sql.SQLException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -17,6 +19,8 @@ import org.springframework.util.backoff.FixedBackOff;
 /** The shop and its billing in one Spring Boot application. */
 @SpringBootApplication
 class SpringOrders {
+    private static final Logger log = LoggerFactory.getLogger(SpringOrders.class);
+
     private final Outbox outbox;
     private final Inbox inbox;
     private final JdbcTemplate jdbc;
@@ -40,6 +44,8 @@ class SpringOrders {
 
     @Bean
     static DefaultErrorHandler repeatUntilItWorks() {
-        return new DefaultErrorHandler(new FixedBackOff(1_000, FixedBackOff.UNLIMITED_ATTEMPTS));
+        var handler = new DefaultErrorHandler(new FixedBackOff(1_000, FixedBackOff.UNLIMITED_ATTEMPTS));
+        handler.setRetryListeners((record, failure, attempt) -> log.warn("Attempt {} has failed", attempt, failure));
+        return handler;
     }
 }

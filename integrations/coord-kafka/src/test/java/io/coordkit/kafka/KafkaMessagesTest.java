@@ -92,16 +92,24 @@ class KafkaMessagesTest extends OnBroker {
     }
 
     @Test
-    void missingTopic_isShown_alsoAfterTheCallTimeout_andItsMessageArrivesLater() throws Exception {
+    void missingTopic_isShown_alsoAfterTheCallTimeout_andItsMessagesArriveLater() throws Exception {
         try (Coordkit kit = Coordkit.on(pool)
                 .set(DESTINATION + "out", "kafka://" + broker.address() + "/late.v1")
                 .set("coordkit.outbox.call-timeout", "100ms")
+                .set("coordkit.outbox.retry-max", "1s")
                 .open()) {
             assertShown(kit, send(kit, "k", "a"), "The topic 'late.v1' does not exist");
+            for (int i = 0; i < 150; i++) {
+                send(kit, null, "b");
+            }
+            Patiently.await(
+                    "a cause for each message",
+                    PATIENCE,
+                    () -> number("SELECT COUNT(*) FROM coordkit_outbox WHERE failures = 0") == 0);
             createTopic("late.v1", Map.of());
             awaitEmptyOutbox();
         }
-        assertThat(records("late.v1")).hasSize(1);
+        assertThat(records("late.v1")).hasSize(151);
         assertThat(Thread.getAllStackTraces().keySet())
                 .noneMatch(thread -> thread.getName().startsWith("kafka-producer"));
     }

@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
+import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
@@ -15,6 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -57,6 +59,22 @@ class MessagesPageTest {
             assertThat(receive(kit, message, customer, "r1")).isEqualTo("receipt");
         }
         assertThat(effects).containsExactly("order of ann", "Thank you", "invoice m1", "payment");
+    }
+
+    @Test
+    void theCodeForLaterAcknowledgementsWorks() throws Exception {
+        try (Coordkit kit = Coordkit.on(Database.H2.shared()).open()) {
+            Outbox outbox = kit.outbox();
+            AsyncDestination sms = message -> sendSmsAsync(message.read(Codec.text()));
+            outbox.deliverTo("sms", sms);
+
+            outbox.inTransaction(connection -> outbox.send("sms", null, Codec.text(), "Shipped"));
+            Patiently.await("the text", Duration.ofMinutes(1), () -> effects.contains("Shipped"));
+        }
+    }
+
+    private CompletableFuture<Boolean> sendSmsAsync(String text) {
+        return CompletableFuture.supplyAsync(() -> effects.add(text));
     }
 
     private String receive(Coordkit kit, Message message, String userId, String idempotencyKey) throws SQLException {

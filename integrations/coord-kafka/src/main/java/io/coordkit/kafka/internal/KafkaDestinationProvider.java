@@ -91,7 +91,8 @@ public final class KafkaDestinationProvider implements DestinationProvider {
         } else if (!config.containsKey(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG)) {
             throw new ConfigurationException(
                     "The destination kafka:" + topic + " has no brokers. Write kafka://host:9092/" + topic
-                            + ". With Spring Boot, add its starter for Kafka, or mark one ProducerFactory as @Primary");
+                            + ". With Spring Boot, the application needs one bean of type ProducerFactory."
+                            + " If it has several, mark one as @Primary");
         }
         config.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
         config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);

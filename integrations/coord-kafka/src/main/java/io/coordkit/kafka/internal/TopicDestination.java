@@ -11,6 +11,7 @@ import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +25,22 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
 
 /** Sends each message as a record to one topic, and passes on the producer's verdict. Thread-safe. */
 public final class TopicDestination implements AsyncDestination, DestinationProvider.Remote {
     /** The same name as in HTTP. */
     public static final String ID_HEADER = "coordkit-message-id";
 
+    private static final long REUSE = Duration.ofSeconds(1).toNanos();
+
+    /** The producer has waited for the topic in vain, until that {@link System#nanoTime}. */
+    private record Blockage(Exception failure, long end) {}
+
     private final String topic;
     private final Supplier<Producer<String, byte[]>> producer;
     private final Runnable onClose;
+    private volatile @Nullable Blockage blockage;
 
     /** Refuses settings with which an acknowledged record could still be lost. */
     public TopicDestination(
@@ -69,6 +77,11 @@ public final class TopicDestination implements AsyncDestination, DestinationProv
 
     @Override
     public CompletionStage<?> send(Message message) {
+        Blockage last = blockage;
+        if (last != null && System.nanoTime() - last.end() < REUSE) {
+            // Otherwise each message would block a thread for max.block.ms, and only a few would show the cause.
+            return CompletableFuture.failedStage(last.failure());
+        }
         ProducerRecord<String, byte[]> record =
                 new ProducerRecord<>(topic, message.key().orElse(null), message.bytes());
         record.headers().add(ID_HEADER, message.id().getBytes(UTF_8));
@@ -80,25 +93,34 @@ public final class TopicDestination implements AsyncDestination, DestinationProv
         var unused = producer.get().send(record, (position, failure) -> {
             if (failure == null) {
                 verdict.complete(true);
-            } else {
-                verdict.completeExceptionally(explained(failure));
+                return;
             }
+            Exception explained = explained(failure);
+            if (isTopicMissing(failure)) {
+                blockage = new Blockage(explained, System.nanoTime());
+            }
+            verdict.completeExceptionally(explained);
         });
         return verdict;
+    }
+
+    private static boolean isTopicMissing(Exception failure) {
+        return failure instanceof UnknownTopicOrPartitionException
+                || failure.getCause() instanceof UnknownTopicOrPartitionException;
     }
 
     /** Kafka's own message for a missing topic reads like that for a broker that is down. */
     private Exception explained(Exception failure) {
         String text;
-        if (failure instanceof UnknownTopicOrPartitionException
-                || failure.getCause() instanceof UnknownTopicOrPartitionException) {
+        if (isTopicMissing(failure)) {
             text = "The topic '%s' does not exist. Create it";
         } else if (failure instanceof AuthorizationException) {
             text = "The account may not write to the topic '%s'. Grant it WRITE";
         } else if (failure instanceof RecordTooLargeException) {
-            text = "The record is too large for '%s'. Raise max.request.size and max.message.bytes, or skip it";
+            text = "The record is too large for '%s'. Skip it, or raise max.message.bytes, max.request.size or"
+                    + " buffer.memory";
         } else if (failure instanceof TimeoutException) {
-            text = "Kafka has not taken the record in time. Check the brokers, and that the topic '%s' exists";
+            text = "Kafka has not answered in time. Check the brokers, security.protocol, and the topic '%s'";
         } else {
             return failure;
         }
