@@ -13,8 +13,9 @@ record MinimalSaga(Bank bank) {
     private static final String INSERT = "INSERT INTO progress VALUES (?, ?, ?)";
     private static final String ADVANCE = "UPDATE progress SET done = done + 1 WHERE id = ? AND done = ?";
 
-    static MinimalSaga create(Bank bank) throws SQLException {
-        bank.execute("CREATE TABLE progress (id VARCHAR(64) PRIMARY KEY, input BYTEA, done INT)");
+    static MinimalSaga create(Bank bank, Database database) throws SQLException {
+        String bytes = database == Database.POSTGRESQL ? "BYTEA" : "BLOB";
+        bank.execute("CREATE TABLE progress (id VARCHAR(64) PRIMARY KEY, input " + bytes + ", done INT)");
         return new MinimalSaga(bank);
     }
 

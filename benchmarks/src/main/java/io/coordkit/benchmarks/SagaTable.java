@@ -3,11 +3,12 @@ package io.coordkit.benchmarks;
 import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.server.SqlServer;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Compares how many sagas with three local steps Coordkit, DBOS Transact and plain JDBC complete per second. All use the
- * same database and the same pool.
+ * same database and the same pool. DBOS does not run on MariaDB.
  */
 final class SagaTable {
     private static final Duration WARM_UP = Rounds.scaled(Duration.ofSeconds(22));
@@ -15,24 +16,34 @@ final class SagaTable {
 
     private SagaTable() {}
 
-    /** Takes a minute and three quarters. */
+    /** Takes four minutes. */
     static RateTable measure() throws Exception {
         RateTable table = new RateTable("sagas per second", Rounds.scaled(TransferTable.ROUND));
-        try (SqlServer server = Database.POSTGRESQL.start();
+        for (Database database : Database.values()) {
+            measure(table, database);
+        }
+        return table;
+    }
+
+    private static void measure(RateTable table, Database database) throws Exception {
+        try (SqlServer server = database.start();
                 Bank bank = Bank.create(server.createDatabase("bank"));
                 SagaTransfer coordkit = new SagaTransfer(bank);
-                DbosTransfer dbos = new DbosTransfer(bank)) {
-            Map<String, Workers> programs = RateTable.programs(coordkit.workers(), "DBOS", dbos.workers());
+                DbosTransfer dbos = database == Database.POSTGRESQL ? new DbosTransfer(bank) : null) {
+            Map<String, Workers> programs = new LinkedHashMap<>();
+            programs.put(RateTable.COORDKIT, coordkit.workers());
+            if (dbos != null) {
+                programs.put("DBOS", dbos.workers());
+            }
             Rounds.warmUp(2, programs, WARM_UP.toNanos());
-            MinimalSaga minimal = MinimalSaga.create(bank);
+            MinimalSaga minimal = MinimalSaga.create(bank, database);
             programs.put("own start", minimal.withOwnStart());
             programs.put("minimal", minimal.workers());
             Rounds.warmUp(16, programs, WARM_UP_OF_ALL.toNanos()); // each connection prepares its statements
-            for (int threads : new int[] {1, 16}) {
-                table.measure("threads: " + threads, threads, programs);
+            for (int threads : new int[] {1, 16, 64}) {
+                table.measure(database + ", threads: " + threads, threads, programs);
             }
             bank.checkBalances();
         }
-        return table;
     }
 }
