@@ -75,6 +75,9 @@ public final class Benchmarks {
             if (isNamed(chosen, "FullTables." + database)) {
                 show(tables, FullTables.measure(database)::print);
             }
+            if (isNamed(chosen, "CostTable." + database)) {
+                show(tables, CostTable.measure(database)::print);
+            }
         }
         if (isNamed(chosen, "TwoPhaseTable")) {
             show(tables, TwoPhaseTable.measure()::print);
