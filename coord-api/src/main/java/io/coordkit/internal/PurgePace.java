@@ -15,13 +15,17 @@ public final class PurgePace {
     public static final int BATCH = 1_000;
 
     private static final int SPARE_TIME_DIVISOR = 20;
+    private static final int INTERVALS_OF_REST = 10;
+    private static final Duration LONGEST_REST = Duration.ofMinutes(1);
 
     private final LongAdder added = new LongAdder();
     private final LongSupplier nanoTime;
+    private volatile long restUntil;
 
     /** Creates a pace for one table. */
     public PurgePace(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        this.restUntil = nanoTime.getAsLong();
     }
 
     /**
@@ -34,6 +38,21 @@ public final class PurgePace {
     /** Records that this process adds a row. */
     public void rowAdded() {
         added.increment();
+    }
+
+    /**
+     * As {@link #purge}, for a loop with a short interval. After a purge that has found nothing, it does nothing for ten
+     * intervals, but at most for a minute. A row that this process adds ends that rest.
+     */
+    public Purged purgeUnlessIdle(Duration interval, IntSupplier batch) {
+        long now = nanoTime.getAsLong();
+        if (added.sum() == 0 && now - restUntil < 0) {
+            return new Purged(0, true);
+        }
+        Purged purged = purge(interval, batch);
+        long rest = Math.min(INTERVALS_OF_REST * interval.toNanos(), LONGEST_REST.toNanos());
+        restUntil = purged.rows() == 0 ? now + rest : now;
+        return purged;
     }
 
     /**

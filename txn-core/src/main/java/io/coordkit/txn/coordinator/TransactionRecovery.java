@@ -211,7 +211,7 @@ final class TransactionRecovery {
      * the next claim need not wait. The next call continues. Call this on a thread for the transaction log.
      */
     void purge() {
-        int purged = pace.purge(
+        int purged = pace.purgeUnlessIdle(
                         runtime.membership().renewalInterval(),
                         () -> runtime.log().purge(runtime.retention(), PurgePace.BATCH))
                 .rows();

@@ -83,7 +83,7 @@ final class SagaCleanup {
                 }
             });
         }
-        pace.purge(
+        pace.purgeUnlessIdle(
                 options.pollInterval(), () -> store.call(sql -> store.queues().purge(sql, options.retention())));
         long now = System.nanoTime();
         if (reports.isObserved && now - nextCount >= 0) {
