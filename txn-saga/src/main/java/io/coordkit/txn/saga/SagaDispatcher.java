@@ -2,9 +2,11 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Suspects;
+import io.coordkit.internal.sql.Setting;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +18,10 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the sagas that this process can continue: those that are due, and those whose owner has died or lost them. It
- * hands them to their pools, whose threads claim them. Thread-safe.
+ * hands them to their pools, whose threads claim them.
+ *
+ * <p>A process takes the oldest sagas first. If several processes did that with one backlog, each would try to claim each
+ * saga. So a process that has met a competitor reads longer pages, and chooses from them at random. Thread-safe.
  */
 final class SagaDispatcher {
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
@@ -30,6 +35,8 @@ final class SagaDispatcher {
     /** Few sagas are stored under the {@link SagaPlan#twin}, so all its steps share one page. */
     private static final int SETTLED_PAGE = 100;
 
+    private static final int PAGE_FACTOR_IN_COMPETITION = 8;
+
     private final SagaEngine engine;
     private final SagaStore store;
     private final Duration interval;
@@ -41,8 +48,12 @@ final class SagaDispatcher {
     /** When a saga was last stored in a transaction whose commit this process cannot see. */
     private volatile long lastHint;
 
-    /** Only the loop's thread uses this field. */
+    /** When this process last wanted to claim a saga that another one had just claimed. */
+    private volatile long lastCompetition;
+
+    // Only the loop's thread uses these fields.
     private long lastOrphanScan;
+    private long lastBacklog;
 
     SagaDispatcher(SagaEngine engine, SagaStore store, Duration interval) {
         this.engine = engine;
@@ -56,6 +67,8 @@ final class SagaDispatcher {
                 this::scan);
         this.lastHint = System.nanoTime() - interval.toNanos();
         this.lastOrphanScan = lastHint;
+        this.lastCompetition = lastHint;
+        this.lastBacklog = lastHint;
     }
 
     void start() {
@@ -96,8 +109,13 @@ final class SagaDispatcher {
             handOverOrphans();
         }
         List<SagaQueues.Candidate> found = new ArrayList<>();
-        engine.plans.values().forEach(plan -> found.addAll(due(plan)));
+        boolean competes = isRecent(lastCompetition);
+        engine.plans.values().forEach(plan -> found.addAll(due(plan, competes ? PAGE_FACTOR_IN_COMPETITION : 1)));
         found.sort(Comparator.comparingLong(SagaQueues.Candidate::dueInMs));
+        if (competes) {
+            long due = found.stream().filter(saga -> saga.dueInMs() <= 0).count();
+            Collections.shuffle(found.subList(0, (int) due));
+        }
         for (SagaQueues.Candidate saga : found) {
             if (saga.dueInMs() > 0) {
                 wakeIn(Math.max(saga.dueInMs(), SHARED_MS));
@@ -112,6 +130,10 @@ final class SagaDispatcher {
         }
     }
 
+    private boolean isRecent(long nanoTime) {
+        return System.nanoTime() - nanoTime < interval.toNanos();
+    }
+
     /** Reads the leases last, because a process has its lease before its first saga. */
     private void handOverOrphans() {
         List<SagaQueues.Candidate> owned = store.call(store.queues()::running);
@@ -124,14 +146,14 @@ final class SagaDispatcher {
                         saga, !saga.owner().equals(engine.owner) && ProcessTable.hasDied(saga.owner(), living)));
     }
 
-    /** A page is one longer than its pool has places, so that a backlog shows and brings another scan. */
-    private List<SagaQueues.Candidate> due(SagaPlan<?> plan) {
+    /** A page is longer than its pool has places, so that a backlog shows and brings another scan. */
+    private List<SagaQueues.Candidate> due(SagaPlan<?> plan, int pageFactor) {
         Map<List<String>, Integer> limits = new LinkedHashMap<>();
         List<String> settled = new ArrayList<>();
         for (int step = 0; step < plan.pools().size(); step++) {
             StepPool pool = plan.pools().get(step);
             if (pool.hasRoom()) {
-                limits.put(List.of(SagaQueues.waiting(plan.key(), step)), pool.places() + 1);
+                limits.put(List.of(SagaQueues.waiting(plan.key(), step)), pageFactor * pool.places() + 1);
                 settled.add(SagaQueues.waiting(SagaPlan.twin(plan.key()), step));
             } else {
                 pool.callWhenFree();
@@ -141,12 +163,15 @@ final class SagaDispatcher {
             return List.of();
         }
         limits.put(settled, SETTLED_PAGE);
-        List<SagaQueues.Candidate> found = store.call(sql -> store.queues().due(sql, limits, interval));
+        Setting setting = isRecent(lastBacklog) ? SagaQueues.forBacklog(store.dialect()) : Setting.NONE;
+        List<SagaQueues.Candidate> found =
+                store.call(sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
         found.stream()
                 .filter(saga -> saga.dueInMs() <= 0)
                 .collect(Collectors.groupingBy(saga -> plan.pools().get(saga.stepNo()), Collectors.counting()))
                 .forEach((pool, count) -> {
                     if (count > pool.places()) {
+                        lastBacklog = System.nanoTime();
                         pool.callWhenFree();
                     }
                 });
@@ -178,9 +203,14 @@ final class SagaDispatcher {
     private Optional<SagaRow> claim(SagaQueues.Candidate saga, SagaTask task, boolean hasOwnerDied) {
         boolean isOrphan = !saga.owner().isEmpty();
         Optional<SagaChange> claimed = store.call(sql -> {
-            Optional<SagaChange> change = store.sagas()
-                    .find(sql, saga.id())
-                    .filter(row -> row.start.run().equals(saga.run()) && row.epoch == saga.epoch())
+            Optional<SagaRow> stored = store.sagas().find(sql, saga.id());
+            if (!isOrphan
+                    && stored.filter(row -> row.isOwned() && !row.owner.equals(engine.owner))
+                            .isPresent()) {
+                lastCompetition = System.nanoTime();
+            }
+            Optional<SagaChange> change = stored.filter(
+                            row -> row.start.run().equals(saga.run()) && row.epoch == saga.epoch())
                     .map(row -> claimOrPostpone(row, task, hasOwnerDied));
             boolean isClaimed = change.isPresent()
                     && (!isOrphan || store.sagas().isFree(sql, saga.id()))

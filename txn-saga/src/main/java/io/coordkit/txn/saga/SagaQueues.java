@@ -3,6 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.PurgePace;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.Setting;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.saga.spi.SagaCall;
@@ -58,6 +59,16 @@ final class SagaQueues {
 
     static String finished(SagaRow.Start saga) {
         return saga.steps().participants().isEmpty() ? FORGOTTEN : UNFORGOTTEN + saga.plan();
+    }
+
+    /**
+     * A setting for {@link #due}. PostgreSQL's statistics do not know a new backlog, so it would read and sort all of it
+     * for each page.
+     */
+    static Setting forBacklog(Dialect dialect) {
+        return dialect.kind() == DatabaseKind.POSTGRESQL
+                ? new Setting("SELECT set_config('enable_sort', 'off', true)", "")
+                : Setting.NONE;
     }
 
     /** Returns the first sagas of each group of queues, as far as they are due within the given time. */
