@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.Setting;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.xa.XaSession;
@@ -40,6 +41,8 @@ final class PostgresXa implements XaServer {
             + " set_config(''role'', %L, FALSE), CASE current_setting(''synchronous_commit'') WHEN ''off'' THEN"
             + " set_config(''synchronous_commit'', %L, TRUE) END', session_user, current_setting('role'),"
             + " current_setting('synchronous_commit'))";
+
+    private static final Setting CHECK_CONSTRAINTS = new Setting("SET CONSTRAINTS ALL IMMEDIATE", "");
 
     private final String limits;
 
@@ -135,7 +138,9 @@ final class PostgresXa implements XaServer {
     @Override
     public void requireCommittable(PooledXa connection) throws SQLException {
         // The check comes first, because it runs deferred triggers, which need the body's role.
-        connection.session().execute("SET CONSTRAINTS ALL IMMEDIATE; " + connection.ownRole());
+        // As a prepared statement, the query is not planned again for each branch.
+        Statements sql = connection.session();
+        sql.sendingFirst(CHECK_CONSTRAINTS, () -> sql.list(row -> true, connection.ownRole()));
     }
 
     /** {@link #requireCommittable} has restored the role. */

@@ -53,6 +53,26 @@ class PostgreSqlRoundTripsTest {
     }
 
     @Test
+    void theServerKeepsThePlanOfTheCheck_whichStillRestoresTheRole() throws Exception {
+        String role = shop.name() + "_guest";
+        shop.execute(
+                "CREATE ROLE " + role,
+                "CREATE FUNCTION change_role() RETURNS void LANGUAGE sql AS 'SET ROLE " + role + "'",
+                "CREATE TABLE seen (who TEXT, plans BIGINT)",
+                "GRANT ALL ON seen TO " + role);
+        String note = "INSERT INTO seen SELECT current_user, COUNT(*) FROM pg_prepared_statements"
+                + " WHERE statement LIKE '%session_authorization%'";
+        TwoPhase coordinator = withOneConnection(shop.source());
+
+        for (int i = 0; i < RUNS; i++) {
+            run(coordinator, "run-" + i, tx -> write(tx, note, "DO 'BEGIN PERFORM change_role(); END'"));
+        }
+
+        assertThat(shop.query("SELECT who FROM seen")).hasSize(RUNS).doesNotContain(role);
+        assertThat(shop.query("SELECT MAX(plans) FROM seen")).containsExactly("1");
+    }
+
+    @Test
     void aConnectionThatIsLostAfterItsLastUse_isReplaced() throws Exception {
         TwoPhase coordinator = withOneConnection(shop.source());
 
