@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -61,6 +62,22 @@ class EtcdLocksTest {
         }
         assertThat(client.getLeaseClient().grant(5).join().getID()).isNotZero();
         client.close();
+    }
+
+    @Test
+    void answers_needNoThreadOfGrpcsPool_andCallbacksMayStillWaitForEtcd() throws Exception {
+        List<String> threads = new CopyOnWriteArrayList<>();
+        CoordObserver observer = event -> threads.add(Thread.currentThread().getName());
+        try (LockClient locks = EtcdLocks.connect("etcd://" + server.address(), LockOptions.DEFAULTS, observer)) {
+            for (int i = 0; i < 5; i++) {
+                var both = locks.mutex("outer").acquireAsync(PATIENCE).thenAccept(outer -> {
+                    locks.mutex("inner").acquireAsync(PATIENCE).join().close();
+                    outer.close();
+                });
+                assertThat(both).succeedsWithin(PATIENCE);
+            }
+        }
+        assertThat(threads).isNotEmpty().noneMatch(name -> name.startsWith("grpc-default-executor"));
     }
 
     @Test

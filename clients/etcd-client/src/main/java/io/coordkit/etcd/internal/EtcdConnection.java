@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
@@ -68,7 +69,7 @@ public final class EtcdConnection {
                 .keepaliveWithoutCalls(false) // etcd closes the connections of idle clients that ping
                 .retryDelay(RETRY_MILLIS)
                 .retryMaxDelay(RETRY_MILLIS * 10)
-                .interceptor(new Deadlines());
+                .interceptors(List.of(new Deadlines(), new DirectAnswers()));
         account.user()
                 .ifPresent(user -> builder.user(bytes(user))
                         .password(bytes(account.password().orElseThrow()))
@@ -94,6 +95,17 @@ public final class EtcdConnection {
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Handles answers on the thread that reads them from the network. gRPC would wake another thread for each part of an
+     * answer. So code that continues after a call must never block.
+     */
+    private static final class DirectAnswers implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return next.newCall(method, options.withExecutor(Runnable::run));
+        }
     }
 
     /**
