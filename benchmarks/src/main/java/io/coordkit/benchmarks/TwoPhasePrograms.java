@@ -7,6 +7,7 @@ import com.atomikos.jdbc.AtomikosDataSourceBean;
 import com.mysql.cj.jdbc.MysqlXADataSource;
 import com.mysql.cj.jdbc.MysqlXid;
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.core.FileTxnLog;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,11 +31,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.XAConnection;
+import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.postgresql.xa.PGXADataSource;
 
 /**
  * Programs that change one random row in each of several databases by a two-phase commit. All of them use the same
@@ -55,9 +56,9 @@ import javax.transaction.xa.Xid;
  */
 final class TwoPhasePrograms implements AutoCloseable {
     private static final int CONNECTIONS = 32;
-    private static final int ACCOUNTS = 10_000;
 
     private final Path directory;
+    private final TransactionManager narayana;
     private final Map<String, Workers> programs = new LinkedHashMap<>();
     private final Deque<Part> open = new ArrayDeque<>();
 
@@ -66,18 +67,19 @@ final class TwoPhasePrograms implements AutoCloseable {
         void close() throws IOException, SQLException;
     }
 
-    private TwoPhasePrograms(Path directory) {
+    private TwoPhasePrograms(Path directory, TransactionManager narayana) {
         this.directory = directory;
+        this.narayana = narayana;
         open.push(() -> Directories.delete(directory));
     }
 
     /** Creates the rows on two servers, and starts the programs. */
-    static TwoPhasePrograms on(SqlServer one, SqlServer two) throws Exception {
-        TwoPhasePrograms programs = new TwoPhasePrograms(Files.createTempDirectory("coordkit-two-phase"));
+    static TwoPhasePrograms on(SqlServer one, SqlServer two, TransactionManager narayana) throws Exception {
+        TwoPhasePrograms programs = new TwoPhasePrograms(Files.createTempDirectory("coordkit-two-phase"), narayana);
         try {
-            Map<String, MysqlXADataSource> sources = new LinkedHashMap<>();
+            Map<String, XADataSource> sources = new LinkedHashMap<>();
             for (SqlServer server : List.of(one, two)) {
-                // The driver takes servers with the same host name for one server, and would join their branches.
+                // MySQL's driver takes servers with the same host name for one server, and would join their branches.
                 String host = sources.isEmpty() ? "127.0.0.1" : "localhost";
                 sources.put("bank" + sources.size(), accounts(server, host));
             }
@@ -92,21 +94,22 @@ final class TwoPhasePrograms implements AutoCloseable {
         }
     }
 
-    private static MysqlXADataSource accounts(SqlServer server, String host) throws SQLException {
-        MysqlXADataSource source = new MysqlXADataSource();
-        source.setUrl(server.createDatabase("bank").replace("127.0.0.1", host));
-        try (Connection connection = source.getConnection();
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE account (id INT PRIMARY KEY, balance BIGINT NOT NULL)");
-            statement.execute("INSERT INTO account SELECT seq, 0 FROM seq_1_to_" + ACCOUNTS);
+    private static XADataSource accounts(SqlServer server, String host) throws SQLException {
+        String url = server.createDatabase("bank").replace("127.0.0.1", host);
+        Bank.create(url).close();
+        if (server instanceof PostgreSqlServer) {
+            PGXADataSource source = new PGXADataSource();
+            source.setUrl(url);
+            return source;
         }
+        MysqlXADataSource source = new MysqlXADataSource();
+        source.setUrl(url);
         return source;
     }
 
     private static void deposit(Connection connection) throws SQLException {
-        try (PreparedStatement update =
-                connection.prepareStatement("UPDATE account SET balance = balance + 1 WHERE id = ?")) {
-            update.setInt(1, 1 + ThreadLocalRandom.current().nextInt(ACCOUNTS));
+        try (PreparedStatement update = connection.prepareStatement(Bank.CREDIT)) {
+            update.setInt(1, Bank.anyAccount());
             if (update.executeUpdate() != 1) {
                 throw new IllegalStateException("There is no such account");
             }
@@ -118,7 +121,7 @@ final class TwoPhasePrograms implements AutoCloseable {
         return programs;
     }
 
-    private Workers coordkit(Map<String, MysqlXADataSource> sources) {
+    private Workers coordkit(Map<String, XADataSource> sources) {
         TxnLog log = FileTxnLog.open(directory.resolve("coordkit"));
         open.push(log::close);
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder().log(log);
@@ -146,9 +149,9 @@ final class TwoPhasePrograms implements AutoCloseable {
     /** An open connection of a pool. */
     private record Pooled(XAResource xa, Connection session) {}
 
-    private List<BlockingQueue<Pooled>> pools(Map<String, MysqlXADataSource> sources) throws SQLException {
+    private List<BlockingQueue<Pooled>> pools(Map<String, XADataSource> sources) throws SQLException {
         List<BlockingQueue<Pooled>> pools = new ArrayList<>();
-        for (MysqlXADataSource source : sources.values()) {
+        for (XADataSource source : sources.values()) {
             BlockingQueue<Pooled> pool = new ArrayBlockingQueue<>(CONNECTIONS);
             for (int i = 0; i < CONNECTIONS; i++) {
                 XAConnection physical = source.getXAConnection();
@@ -160,7 +163,7 @@ final class TwoPhasePrograms implements AutoCloseable {
         return pools;
     }
 
-    private Workers statements(Map<String, MysqlXADataSource> sources) throws SQLException {
+    private Workers statements(Map<String, XADataSource> sources) throws SQLException {
         List<BlockingQueue<Pooled>> pools = pools(sources);
         AtomicLong number = new AtomicLong();
         return thread -> () -> {
@@ -184,26 +187,25 @@ final class TwoPhasePrograms implements AutoCloseable {
         };
     }
 
-    private Workers narayana(Map<String, MysqlXADataSource> sources) throws Exception {
-        TransactionManager manager = Narayana.start(directory.resolve("narayana"));
+    private Workers narayana(Map<String, XADataSource> sources) throws SQLException {
         List<BlockingQueue<Pooled>> pools = pools(sources);
         return thread -> () -> {
             List<Pooled> used = new ArrayList<>();
-            manager.begin();
+            narayana.begin();
             for (BlockingQueue<Pooled> pool : pools) {
                 Pooled connection = pool.take();
                 used.add(connection);
-                manager.getTransaction().enlistResource(connection.xa());
+                narayana.getTransaction().enlistResource(connection.xa());
                 deposit(connection.session());
             }
-            manager.commit();
+            narayana.commit();
             for (int i = 0; i < used.size(); i++) {
                 pools.get(i).add(used.get(i));
             }
         };
     }
 
-    private Workers atomikos(Map<String, MysqlXADataSource> sources) throws Exception {
+    private Workers atomikos(Map<String, XADataSource> sources) throws Exception {
         ConfigProperties settings = Configuration.getConfigProperties();
         settings.setProperty(
                 ConfigProperties.LOG_BASE_DIR_PROPERTY_NAME,
