@@ -94,6 +94,12 @@ public final class Benchmarks {
         if (isNamed(chosen, "BacklogTable")) {
             show(tables, BacklogTable.measure()::print);
         }
+        if (isNamed(chosen, "IdleTable")) {
+            show(tables, IdleTable.measure()::print);
+        }
+        if (isNamed(chosen, "ScalingTable")) {
+            show(tables, ScalingTable.measure()::print);
+        }
         if (isNamed(chosen, "OtherDatabases")) {
             show(tables, SqlTable.measureOthers()::print);
         }
