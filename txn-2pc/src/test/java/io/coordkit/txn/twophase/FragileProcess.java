@@ -212,7 +212,9 @@ final class FragileProcess {
 
     private static void cut(XAConnection connection) {
         try {
-            connection.close();
+            synchronized (connection) {
+                connection.close();
+            }
         } catch (SQLException | RuntimeException e) {
             // The connection is broken, as intended.
         }
@@ -334,13 +336,24 @@ final class FragileProcess {
                 new Class<?>[] {PreparedStatement.class},
                 (proxy, method, arguments) -> {
                     if (what.isEmpty() || !method.getName().startsWith("execute")) {
-                        return invoke(statement, method, arguments);
+                        return call(statement, method, arguments, connection);
                     }
                     refuse(strike(what, false, connection, kill));
-                    Object answer = invoke(statement, method, arguments);
+                    Object answer = call(statement, method, arguments, connection);
                     refuse(strike(what, true, connection, kill));
                     return answer;
                 });
+    }
+
+    /** Connector/J can deadlock if {@link #cut} closes a connection while another thread's query returns. */
+    private Object call(PreparedStatement statement, Method method, Object[] arguments, XAConnection connection)
+            throws Throwable {
+        if (!method.getName().equals("executeQuery")) {
+            return invoke(statement, method, arguments);
+        }
+        synchronized (connection) {
+            return invoke(statement, method, arguments);
+        }
     }
 
     private static void refuse(boolean lost) throws SQLException {
