@@ -45,7 +45,7 @@ bench: ## run the benchmarks; BENCH=regex selects some
 	scripts/install-test-servers
 	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.6.4:exec -Dbench='$(or $(BENCH),.*)'
 
-coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/operations.md
+coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/production/coordctl.md
 	$(MVN) -q -Dmaven.test.skip=true -pl tools/coordctl -am package
 	@echo "Unpack tools/coordctl/target/coordctl.zip, and run coordctl/bin/coordctl --help"
 

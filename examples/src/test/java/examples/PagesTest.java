@@ -20,7 +20,7 @@ class PagesTest {
     private static final Path README = Path.of("../README.md");
 
     @ParameterizedTest
-    @ValueSource(strings = {"../README.md", "../docs/getting-started.md"})
+    @ValueSource(strings = {"../README.md", "../docs/start/first-application.md"})
     void everyProgramShown_isCutFromAnExampleThatThePageLinksTo(Path page) throws IOException {
         List<String> linked = new ArrayList<>();
         for (String name : matches("\\]\\([./\\w]*/examples/(\\w+\\.java)\\)", page)) {

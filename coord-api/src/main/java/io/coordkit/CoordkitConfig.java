@@ -7,7 +7,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * The settings for {@link Coordkit#open}, as text. The page {@code docs/settings.md} describes all of them.
+ * The settings for {@link Coordkit#open}, as text. The page {@code docs/reference/settings.md} describes all of them.
  *
  * <table>
  * <caption>Properties</caption>

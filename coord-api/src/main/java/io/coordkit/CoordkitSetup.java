@@ -151,7 +151,7 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Changes a setting of {@code docs/settings.md}. For example, {@code set("coordkit.locks.uri", "redis://cache:6379")}
+     * Changes a setting of {@code docs/reference/settings.md}. For example, {@code set("coordkit.locks.uri", "redis://cache:6379")}
      * moves the locks to Redis. A later value replaces an earlier one.
      *
      * @throws ConfigurationException if the key does not begin with {@code coordkit.}

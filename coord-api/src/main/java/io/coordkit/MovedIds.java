@@ -31,7 +31,7 @@ final class MovedIds {
         if (before > 1 && next(tag, config) < before) {
             throw new ConfigurationException("The ids of '" + tag + "' would repeat. The application's database has"
                     + " given out the ids up to " + (before - 1) + ", and " + ids.fullKey("store") + " names a store"
-                    + " that is not so far yet. See 'Changing the source of ids' in docs/ids.md");
+                    + " that is not so far yet. See 'Changing the source of ids' in docs/guides/ids.md");
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Starts and runs sagas. All processes on one database share the work: if one dies, another one continues its sagas.
- * The module {@code txn-saga} implements this interface, and {@code docs/sagas.md} describes it. Thread-safe.
+ * The module {@code txn-saga} implements this interface, and {@code docs/guides/sagas.md} describes it. Thread-safe.
  *
  * <p>A saga's id has 1 to 64 printable ASCII characters without spaces. A start with the id of a stored saga starts
  * nothing, and returns that saga. If its name or its input differs, the start throws an

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Lets operators see and end the open branches of Try-Confirm-Cancel participants. It works on the participants'
- * database, also while they are down. See {@code docs/stuck.md}. Applications should not implement this interface.
+ * database, also while they are down. See {@code docs/production/runbook.md}. Applications should not implement this interface.
  *
  * <p>To end a call, first {@link #stop} it unless it is stopped. Then check its effect, and {@link #settle} it. If the
  * transaction needs attention, {@link TxnAdmin#retry} that afterwards. No action contradicts a decision.

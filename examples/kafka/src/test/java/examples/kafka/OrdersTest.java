@@ -37,7 +37,7 @@ class OrdersTest {
         String sources = Files.readString(Path.of("src/main/java/examples/kafka/Orders.java"))
                 + Files.readString(Path.of("src/test/java/examples/kafka/SpringOrders.java"));
         assertThat(Pattern.compile("(?s)```java\n(.*?)```")
-                        .matcher(Files.readString(Path.of("../../docs/kafka.md")))
+                        .matcher(Files.readString(Path.of("../../docs/guides/kafka.md")))
                         .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block.group(1)));

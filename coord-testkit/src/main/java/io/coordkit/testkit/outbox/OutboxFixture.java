@@ -60,7 +60,7 @@ public abstract class OutboxFixture {
      */
     protected abstract DataSource database();
 
-    /** Opens an outbox with the settings that {@code docs/settings.md} lists below {@code coordkit.outbox}. */
+    /** Opens an outbox with the settings that {@code docs/reference/settings.md} lists below {@code coordkit.outbox}. */
     protected abstract Outbox open(Settings settings);
 
     /** Returns how long a test waits for an event. Tests of broken implementations shorten it. */

@@ -51,7 +51,7 @@ public abstract class SagaFixture {
      */
     protected abstract DataSource database();
 
-    /** Opens an engine with the settings that {@code docs/settings.md} lists below {@code coordkit.sagas}. */
+    /** Opens an engine with the settings that {@code docs/reference/settings.md} lists below {@code coordkit.sagas}. */
     protected abstract Sagas open(Settings settings);
 
     /** Opens one more engine on its source of connections. By default, that source is {@link #database}. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A payment service for tests, which can lose and delay requests and answers. It gives one of the two guarantees of
- * {@code docs/outside-calls.md}, and no more. With a new or forgotten key, it authorises or captures again. It fails if
+ * {@code docs/guides/outside-calls.md}, and no more. With a new or forgotten key, it authorises or captures again. It fails if
  * a key comes again with other data. Thread-safe.
  */
 public final class PaymentService {

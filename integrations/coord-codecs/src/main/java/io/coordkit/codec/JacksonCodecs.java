@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  *   <li>Equal values give equal bytes. Properties, maps and sets are sorted, so a {@code LinkedHashMap} or
  *       {@code LinkedHashSet} loses its order. Lists keep theirs. Do not use {@code @JsonIdentityInfo}.
  *   <li>A value that would lose data is an {@code IllegalArgumentException}, which names the class and the property.
- *       If the type shows that risk, creating the codec logs a warning. See {@code docs/values.md}.
+ *       If the type shows that risk, creating the codec logs a warning. See {@code docs/reference/values.md}.
  *   <li>A new try, action or message is refused if its reader would round a number. {@link Codec#read} itself rounds,
  *       so that stored values stay readable.
  *   <li>Unknown properties are ignored. Missing ones are null, zero or false.

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
-/** The page docs/settings.md describes each setting. The starter and the metadata for editors agree with it. */
+/** The page docs/reference/settings.md describes each setting. The starter and the metadata for editors agree with it. */
 class MetadataTest {
     private static final Path ROOT = Path.of("../..");
 
@@ -33,7 +33,7 @@ class MetadataTest {
         for (Map.Entry<String, String> file : page.files().entrySet()) {
             assertThat(Files.readAllLines(ROOT.resolve(file.getKey())))
                     .withFailMessage(
-                            "%s differs from docs/settings.md. To add or change a setting, edit only its row in that"
+                            "%s differs from docs/reference/settings.md. To add or change a setting, edit only its row in that"
                                     + " page. Then run this in the directory of the project: %s",
                             file.getKey(), SettingsPage.COMMAND)
                     .isEqualTo(file.getValue().lines().toList());
@@ -78,7 +78,7 @@ class MetadataTest {
                 .allSatisfy(found -> assertThat(page.rows().get(prefix + dashed(found.group(1))))
                         .extracting(SettingsPage.Row::description)
                         .asString()
-                        .as("docs/settings.md; copy its first sentence to @param %s of %s", found.group(1), part)
+                        .as("docs/reference/settings.md; copy its first sentence to @param %s of %s", found.group(1), part)
                         .startsWith(found.group(2).strip()));
     }
 

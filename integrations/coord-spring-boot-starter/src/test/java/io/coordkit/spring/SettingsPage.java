@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads {@code docs/settings.md}, the one place that describes the settings, and writes the starter's files from it.
+ * Reads {@code docs/reference/settings.md}, the one place that describes the settings, and writes the starter's files from it.
  * Java runs this file without a build; see {@link #COMMAND}.
  */
 public final class SettingsPage {
@@ -52,7 +52,7 @@ public final class SettingsPage {
 
     /** @param root the directory of the project */
     SettingsPage(Path root) throws IOException {
-        for (String line : Files.readAllLines(root.resolve("docs/settings.md"))) {
+        for (String line : Files.readAllLines(root.resolve("docs/reference/settings.md"))) {
             if (line.startsWith("| `coordkit.")) {
                 List<String> cells =
                         Stream.of(line.split("\\|", -1)).map(String::strip).toList();
@@ -93,7 +93,7 @@ public final class SettingsPage {
     }
 
     private String keys() {
-        StringBuilder text = new StringBuilder("# Written from docs/settings.md by: " + COMMAND + "\n");
+        StringBuilder text = new StringBuilder("# Written from docs/reference/settings.md by: " + COMMAND + "\n");
         rows.forEach((key, row) -> text.append(key + "=" + row.kind() + "\n"));
         List<String> ofIds = List.copyOf(below(IDS).keySet());
         // The settings of stores are those from step to the first one of Snowflake ids.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * The properties that begin with {@code coordkit.}. The page {@code docs/settings.md} describes all of them. These
+ * The properties that begin with {@code coordkit.}. The page {@code docs/reference/settings.md} describes all of them. These
  * records lack some of them, because a released record cannot get more components. Their {@code toString} methods hide
  * passwords and secrets.
  *

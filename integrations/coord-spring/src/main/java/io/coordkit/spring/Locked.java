@@ -31,7 +31,7 @@ import java.lang.annotation.Target;
  *
  * <p>A method that returns a {@code CompletableFuture}, a {@code CompletionStage}, a {@code Mono} or a {@code Flux}
  * holds the lock until its work has ended. So does a {@code suspend} function. No thread waits, so such a method starts
- * on a thread of the lock client, without the caller's transaction. See {@code docs/spring-locks.md}.
+ * on a thread of the lock client, without the caller's transaction. See {@code docs/guides/spring-locks.md}.
  *
  * <p>If a method has a parameter of type {@link io.coordkit.lock.Hold}, callers pass {@code null}, and the method gets
  * the hold of the lock, for example for its fencing token. A thread that already holds the lock through this annotation

@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
  * however often its call arrives. After a deadlock or an optimistic locking failure, the whole step runs again.
  *
  * <p><b>Not promised:</b> writes on other threads or to other databases may be repeated. Statements that commit are not
- * refused. See {@code docs/spring-participants.md}, which also explains the properties below
+ * refused. See {@code docs/guides/spring-participants.md}, which also explains the properties below
  * {@code coordkit.participants}.
  */
 @Documented

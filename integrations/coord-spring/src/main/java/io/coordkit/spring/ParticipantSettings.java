@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * The properties below {@code coordkit.participants}, which {@code docs/settings.md} explains.
+ * The properties below {@code coordkit.participants}, which {@code docs/reference/settings.md} explains.
  *
  * @param logs the settings of each transaction log that participants ask, by its name
  */

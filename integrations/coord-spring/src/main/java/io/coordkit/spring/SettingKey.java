@@ -16,7 +16,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * A key of {@code docs/settings.md}. Some keys contain a name that the application chooses, such as the tag of ids.
+ * A key of {@code docs/reference/settings.md}. Some keys contain a name that the application chooses, such as the tag of ids.
  *
  * @param start the whole key, or the part before the chosen name
  * @param end the part after the chosen name, which may be empty. Null if the key has no such name

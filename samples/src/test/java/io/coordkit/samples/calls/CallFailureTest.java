@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CallFailureTest {
     @Test
     void tableInTheDocuments_hasEachFailure() throws IOException {
-        assertThat(Files.readAllLines(Path.of("..", "docs", "grpc-sample.md")).stream()
+        assertThat(Files.readAllLines(Path.of("grpc.md")).stream()
                         .filter(line -> line.matches("\\| .* \\| [A-Z_]+ \\| \\d+ \\| (yes|no) \\|"))
                         .map(line -> line.replaceFirst("\\| .*? \\| ", "")))
                 .containsExactlyElementsOf(Stream.of(CallFailure.values())

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 
 /**
- * Serves a web page on which operators see what needs attention in a {@link Coordkit}. See {@code docs/console.md}.
+ * Serves a web page on which operators see what needs attention in a {@link Coordkit}. See {@code docs/production/console.md}.
  *
  * <p>The server listens only on 127.0.0.1, and shows data only to a browser that has opened {@link #uri}. It does not
  * keep the JVM alive. It is the JDK's own server, and this class sets the system properties {@code

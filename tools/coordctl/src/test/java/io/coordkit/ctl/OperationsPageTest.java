@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands that {@code docs/operations.md} shows for what needs attention. */
+/** Runs the commands that {@code docs/production/coordctl.md} shows for what needs attention. */
 class OperationsPageTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
@@ -82,7 +82,7 @@ class OperationsPageTest {
 
     /** Runs the commands below a heading, and returns their outputs. */
     private static List<String> run(String heading, Path config, UnaryOperator<String> shell) throws IOException {
-        String page = Files.readString(Path.of("../../docs/operations.md"));
+        String page = Files.readString(Path.of("../../docs/production/coordctl.md"));
         String section = page.split("\n## " + heading + "\n", -1)[1].split("\n## ", -1)[0];
         List<String> outputs = section.lines()
                 .filter(line -> line.startsWith("coordctl "))

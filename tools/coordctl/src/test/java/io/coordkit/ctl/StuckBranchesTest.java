@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator sees each stuck outside branch of {@code docs/stuck.md}, and follows the advice of coordctl. */
+/** An operator sees each stuck outside branch of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
 class StuckBranchesTest extends BranchCases {
     private static final ParticipantType<String, String> TYPE = ParticipantType.of("card", Codec.text(), Codec.text());
 

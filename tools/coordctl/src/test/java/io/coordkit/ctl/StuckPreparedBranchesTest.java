@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.xa.PGXADataSource;
 
-/** An operator sees the states of two-phase commit in {@code docs/stuck.md}, and does what coordctl prints. */
+/** An operator sees the states of two-phase commit in {@code docs/production/runbook.md}, and does what coordctl prints. */
 class StuckPreparedBranchesTest {
     private final String gid = "move-" + UUID.randomUUID();
     private final TxnShop shop = new TxnShop();
@@ -132,7 +132,7 @@ class StuckPreparedBranchesTest {
 
     /** Uses the statements of the manual. */
     private static void commitByHand(Store store, String url, String gid) throws IOException, SQLException {
-        String manual = Files.readString(Path.of("../../docs/production.md")).split("\n### Two-phase commit\n", -1)[1];
+        String manual = Files.readString(Path.of("../../docs/production/databases.md")).split("\n### Two-phase commit\n", -1)[1];
         if (store == Store.POSTGRESQL) {
             execute(url, "COMMIT PREPARED '" + find(url, manual.split("```(sql)?", -1)[1], "part_1", gid, "gid") + "'");
         } else {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator sees each stuck reservation of {@code docs/stuck.md}, and follows the advice of coordctl. */
+/** An operator sees each stuck reservation of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
 class StuckReservationsTest extends BranchCases {
     private final Jdbi jdbi = Jdbi.create(pool);
     private volatile boolean isRepaired;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An operator sees the coordinator's states of {@code docs/stuck.md}, and does what coordctl prints. */
+/** An operator sees the coordinator's states of {@code docs/production/runbook.md}, and does what coordctl prints. */
 class StuckTransactionsTest {
     private static final String CONFIRM = "CONFIRM order stock";
 

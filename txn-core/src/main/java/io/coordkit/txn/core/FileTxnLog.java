@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 
 /**
  * A transaction log in files, for one process with any number of coordinators. It needs no database. Decisions that are
- * made at the same time share one forced write to disk. {@code docs/txn-log.md} describes the files.
+ * made at the same time share one forced write to disk. {@code docs/how-it-works/transaction-log.md} describes the files.
  *
  * <p><b>Promised:</b> everything that the log has confirmed is on disk. It survives crashes of the process and the
  * machine, if the disk keeps what it has reported as written. A failed write is never confirmed. The log then continues

@@ -77,12 +77,12 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
 
     /**
      * Opens the log in a database. Connects at once and creates the tables if they do not exist. If the first release
-     * created the table on MySQL or MariaDB, adds the missing columns; see {@code docs/txn-log.md}.
+     * created the table on MySQL or MariaDB, adds the missing columns; see {@code docs/how-it-works/transaction-log.md}.
      *
      * @param dataSource preferably a pool, because each call takes a connection and returns it. A coordinator uses up
      *     to 32 connections at the same time, half of them for applications' local work. With fewer connections,
      *     lengthy work can delay decisions. While a coordinator uses the log, the log keeps up to two spare connections
-     *     of a large pool; see {@code docs/production.md}
+     *     of a large pool; see {@code docs/production/databases.md}
      * @throws ConfigurationException if the database could lose acknowledged commits (H2 without {@code WRITE_DELAY=0},
      *     or PostgreSQL with {@code synchronous_commit} off), is not supported, or refuses the tables
      * @throws BackendUnreachableException if the database does not answer

@@ -1,6 +1,6 @@
 /**
  * Calls to participants and inquiries over HTTP. {@link io.coordkit.txn.http.TxnHandler} is the server side, and
- * {@link io.coordkit.txn.http.HttpEndpoints} the client side. {@code docs/http.md} describes the protocol.
+ * {@link io.coordkit.txn.http.HttpEndpoints} the client side. {@code docs/reference/http-protocol.md} describes the protocol.
  */
 @NullMarked
 package io.coordkit.txn.http;

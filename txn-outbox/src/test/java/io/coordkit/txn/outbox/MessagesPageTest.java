@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
-/** Runs the code of docs/messages.md. */
+/** Runs the code of docs/guides/messages.md. */
 class MessagesPageTest {
     private final List<String> effects = new CopyOnWriteArrayList<>();
 
@@ -30,7 +30,7 @@ class MessagesPageTest {
     void thePageShowsOnlyCodeOfThisClass() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/coordkit/txn/outbox/MessagesPageTest.java"));
         assertThat(Pattern.compile("(?s)```java\n(.*?)```")
-                        .matcher(Files.readString(Path.of("../docs/messages.md")))
+                        .matcher(Files.readString(Path.of("../docs/guides/messages.md")))
                         .results()
                         .map(block -> block.group(1)))
                 .isNotEmpty()

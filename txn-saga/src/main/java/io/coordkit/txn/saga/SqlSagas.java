@@ -127,7 +127,7 @@ public final class SqlSagas {
 
         /**
          * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. The default is 8,
-         * or half of the pool if that is less. The defaults grow while calls hang; see {@code docs/overload.md}.
+         * or half of the pool if that is less. The defaults grow while calls hang; see {@code docs/production/overload.md}.
          */
         public Builder threads(int count) {
             threads = Optional.of(within("threads", count, 1, MAX_THREADS));

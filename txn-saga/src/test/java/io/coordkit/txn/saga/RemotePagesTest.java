@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The Java of the pages on remote participants is compiled here. */
 class RemotePagesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"../docs/saga-participants.md", "../docs/http.md"})
+    @ValueSource(strings = {"../docs/guides/saga-participants.md", "../docs/reference/http-protocol.md"})
     void everyBlockShown_isInThisFile(Path page) throws IOException {
         String compiled = Files.readString(Path.of("src/test/java/io/coordkit/txn/saga/RemotePagesTest.java"))
                 .replaceAll("\\s", "");

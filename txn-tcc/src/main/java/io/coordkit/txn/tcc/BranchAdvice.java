@@ -80,7 +80,7 @@ final class BranchAdvice {
                         + " given up, run with the coordinator's settings: " + TxnCommands.retry(branch.gid())
                 : "Start the participant with asks(...) for the log '" + branch.home()
                         + "', and a coordinator of that log. The branch then ends as the log says. If that log is"
-                        + " lost, compare the participants' data, and set coordkit.tcc.replaces as in docs/txn-log.md";
+                        + " lost, compare the participants' data, and set coordkit.tcc.replaces as in docs/how-it-works/transaction-log.md";
         return branch.canStop()
                 ? List.of(first, "If the call can never succeed, stop it: " + command(branch, "stop"))
                 : List.of(first);

@@ -74,7 +74,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      *
      * @param dataSource a pool with as many connections as the participant has threads. Callers that hold a connection
      *     while they wait for a transaction could use up the pool. So the participant keeps a spare connection of a
-     *     large pool; see {@code docs/production.md}. Do not share other pools with such callers
+     *     large pool; see {@code docs/production/databases.md}. Do not share other pools with such callers
      */
     public static <Q, R> GuardedParticipantBuilder<Q> on(
             DataSource dataSource, ParticipantType<Q, R> type, TccSteps<Q, R> steps) {
@@ -108,7 +108,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      * <p>The intent of a try is durable before the service is called. So if an answer is lost or a process dies, the
      * reservation is still confirmed or cancelled. Steps may run more than once, and take effect once only because the
      * service recognises their keys. If the service may have forgotten a key, the branch refuses all calls until an
-     * operator has checked it. See {@code docs/outside-calls.md}.
+     * operator has checked it. See {@code docs/guides/outside-calls.md}.
      *
      * @param dataSource a pool; no connection is held during an outside call
      * @param guarantee what the service guarantees. Use the same kind in all processes of the participant

@@ -86,7 +86,7 @@ public final class GuardedParticipantBuilder<P> {
     /**
      * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
      * as busy. The default depends on the pool, and on calls that hang; see {@code
-     * docs/overload.md}.
+     * docs/production/overload.md}.
      *
      * @param newThreads 1 or greater
      */

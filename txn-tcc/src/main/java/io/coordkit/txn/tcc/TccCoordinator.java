@@ -32,7 +32,7 @@ import java.time.Duration;
  * then asks the log in the background until it knows the decision.
  *
  * <p><b>Settings</b> in {@link io.coordkit.CoordkitConfig} properties, below {@code coordkit.tcc}. All
- * settings are explained in docs/settings.md.
+ * settings are explained in docs/reference/settings.md.
  *
  * <ul>
  *   <li>{@code log} (required): a JDBC URL, with {@code user}, and {@code password} or {@code password-file}. For a

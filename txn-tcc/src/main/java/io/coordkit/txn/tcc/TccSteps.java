@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the exception itself. So it must have no effects outside the database transaction. Implementations must be thread-safe.
  *
  * <p>With the starter for Spring Boot, writes through Spring join the transaction too; see
- * {@code docs/spring-participants.md}.
+ * {@code docs/guides/spring-participants.md}.
  *
  * <p>Actions of the handle's {@code afterCommit} and {@code afterRollback} run when the local transaction has ended,
  * before the reply. They run at most once: not if the process dies, or if the result of the commit is unknown. Their

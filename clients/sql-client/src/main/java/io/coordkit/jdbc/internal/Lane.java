@@ -229,7 +229,7 @@ public final class Lane {
         }
         log.info(
                 "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while they"
-                        + " wait for Coordkit. See \"Connection pools\" in docs/production.md",
+                        + " wait for Coordkit. See \"Connection pools\" in docs/production/databases.md",
                 database,
                 connections
                         .knownPool()

@@ -55,7 +55,7 @@ import javax.sql.DataSource;
  *
  * <p>Each statement commits by itself, never in a transaction of the caller. A call waits 10 s for an answer, unless the
  * data source sets another limit. Of a large pool, the allocator keeps a spare connection until it is closed; see
- * {@code docs/production.md}.
+ * {@code docs/production/databases.md}.
  *
  * <p>Thread-safe. {@link #close} does not close the data source.
  */

@@ -38,7 +38,7 @@ import javax.sql.DataSource;
  * data source sets a limit of its own, that limit applies; keep it much shorter than the window.
  *
  * <p>The returned sources are thread-safe. They do not close the data source. Of a large pool, they keep a spare
- * connection until they are closed; see {@code docs/production.md}.
+ * connection until they are closed; see {@code docs/production/databases.md}.
  */
 public final class SqlWorkerLeases {
     static final String TABLE = "coordkit_worker_lease";

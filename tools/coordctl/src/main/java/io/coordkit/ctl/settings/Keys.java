@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Converts Spring's relaxed spellings and the names of variables to the keys of {@code docs/settings.md}. */
+/** Converts Spring's relaxed spellings and the names of variables to the keys of {@code docs/reference/settings.md}. */
 final class Keys {
     private static final Pattern ELEMENT = Pattern.compile("\\[([^]]*)]|([^.\\[]+)");
     private static final Pattern SEPARATOR = Pattern.compile("[^\\p{L}\\p{N}]");

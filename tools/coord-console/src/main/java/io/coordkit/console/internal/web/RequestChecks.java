@@ -35,7 +35,7 @@ final class RequestChecks {
             throw new Refusal(
                     403,
                     "The header Origin does not name the console's own page. Behind a proxy, use HTTPS, or forward"
-                            + " the proxy's host as in docs/console.md");
+                            + " the proxy's host as in docs/production/console.md");
         }
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The safety rules of docs/console.md, as an HTTP client meets them. */
+/** The safety rules of docs/production/console.md, as an HTTP client meets them. */
 @Isolated("reads the log")
 class ConsoleServerTest {
     private static final String ACT = "/api/act?section=parcels";

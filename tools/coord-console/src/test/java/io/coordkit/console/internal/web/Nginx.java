@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Debian's nginx in front of a console, with the settings of docs/console.md. It admits ada with the password secret. */
+/** Debian's nginx in front of a console, with the settings of docs/production/console.md. It admits ada with the password secret. */
 record Nginx(Process process, int port) implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/nginx");
     private static final String SETTINGS = """
@@ -35,7 +35,7 @@ record Nginx(Process process, int port) implements AutoCloseable {
 
     static Nginx start(Path folder, int consolePort) throws IOException {
         assumeTrue(Files.isExecutable(PROGRAM), "nginx is missing; scripts/install-test-servers installs it");
-        String location = Files.readString(Path.of("../../docs/console.md"))
+        String location = Files.readString(Path.of("../../docs/production/console.md"))
                 .split("```nginx", 2)[1]
                 .split("```", 2)[0]
                 .replace("8099", Integer.toString(consolePort));

@@ -1,0 +1,175 @@
+package io.coordkit.samples.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.Locks;
+import io.coordkit.samples.proto.Line;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TooLate;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.Tcc;
+import io.coordkit.txn.TxnState;
+import io.coordkit.txn.core.LogInquiries;
+import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.grpc.Access;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.tcc.TccCoordinator;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.util.MutableHandlerRegistry;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import org.h2.jdbcx.JdbcDataSource;
+import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Test;
+
+/** The examples of docs/guides/transactions.md are those compiled here, and they do what they say. */
+class TransactionsExampleTest {
+    private static final Duration LONG_ENOUGH = Duration.ofMinutes(1);
+
+    /** The page begins with so many pieces of the example Checkout. */
+    private static final int FROM_CHECKOUT = 5;
+
+    private static final Access ACCESS = Access.secret("a secret of the test".replace(' ', '-'));
+
+    private final BlockingQueue<String> done = new LinkedBlockingQueue<>();
+    private final JdbcDataSource inventoryDb = database("inventory");
+    private final JdbcDataSource ordersDb = database("orders");
+
+    private static JdbcDataSource database(String name) {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + name + "-" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0");
+        return database;
+    }
+
+    @Test
+    void theExamplesShownAreThoseCompiledHere() throws Exception {
+        List<String> all = ShownCode.in(Path.of("../docs/guides/transactions.md"));
+        List<String> shown = all.subList(FROM_CHECKOUT, all.size());
+        String checkout =
+                withoutIndentation(Files.readString(Path.of("../examples/src/main/java/examples/Checkout.java")));
+        assertThat(all.subList(0, FROM_CHECKOUT))
+                .allSatisfy(block -> assertThat(checkout).contains(withoutIndentation(block)));
+        List<String> marks = List.of(
+                "outcomes",
+                "once",
+                "locking",
+                "participant",
+                "service",
+                "coordinator",
+                "answers",
+                "work",
+                "inside",
+                "admin");
+        assertThat(shown).hasSameSizeAs(marks);
+        for (int i = 0; i < marks.size(); i++) {
+            ShownCode.requireCompiled(shown.get(i), "TransactionsExample.java", marks.get(i));
+        }
+    }
+
+    private static String withoutIndentation(String code) {
+        return code.lines().map(String::strip).collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void aBusyLock_refusesTheTry() throws Exception {
+        try (LockClient locks = Locks.open("memory:" + UUID.randomUUID());
+                TxnLog log = SqlTxnLog.using(ordersDb);
+                InquiryEndpoint askShop = LogInquiries.on(log);
+                BranchEndpoint inventory = TransactionsExample.locked(inventoryDb, locks, askShop);
+                Tcc tcc = TccCoordinator.builder()
+                        .log(log)
+                        .home("shop")
+                        .participant("inventory", inventory)
+                        .open();
+                Hold other = locks.mutex("product:4711").acquire(LONG_ENOUGH)) {
+            Outcome<String> outcome =
+                    tcc.begin("busy").timeout(LONG_ENOUGH).run(tx -> tx.enlist("inventory", line(1).toByteArray()));
+            assertThat(reason(outcome)).contains("busy", other.name());
+            assertThat(TransactionsExample.once(tcc, "busy", line(1))).isEqualTo(outcome);
+        }
+    }
+
+    @Test
+    void theExamplesRun() throws Exception {
+        MutableHandlerRegistry services = new MutableHandlerRegistry();
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .fallbackHandlerRegistry(services)
+                .build()
+                .start();
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
+                .usePlaintext()
+                .build();
+        try (Handle stock = Jdbi.open(inventoryDb);
+                Handle orders = Jdbi.open(ordersDb)) {
+            stock.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY, available INT, reserved INT)");
+            stock.execute("INSERT INTO stock VALUES ('4711', 5, 0)");
+            orders.execute("CREATE TABLE orders (name VARCHAR(20) PRIMARY KEY)");
+            try (BranchEndpoint inventory = TransactionsExample.participant(inventoryDb, channel, ACCESS);
+                    Tcc tcc = TransactionsExample.coordinator(ordersDb, channel, ACCESS)) {
+                services.addService(TransactionsExample.service(inventory, ACCESS));
+                services.addService(TransactionsExample.answers(tcc, ACCESS));
+                shop(tcc, stock, orders);
+            }
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    private void shop(Tcc tcc, Handle stock, Handle orders) throws InterruptedException {
+        // The first transaction loads many classes. On a busy machine, that takes longer than the example allows.
+        assertThat(reason(tcc.begin("too-much")
+                        .timeout(LONG_ENOUGH)
+                        .run(tx -> tx.enlist("inventory", line(6).toByteArray()))))
+                .contains("Not enough of 4711");
+        TransactionsExample.outcomes(tcc, line(2), done::add);
+        String sold = String.valueOf(done.poll());
+        if (!sold.endsWith(" is sold") && !sold.contains("refused")) {
+            throw new TooLate("The timeout of the example was too short for this machine: " + sold, null);
+        }
+        assertThat(sold).isEqualTo("order 1 is sold");
+        Patiently.await(
+                "the confirm",
+                LONG_ENOUGH,
+                () -> stock.select("SELECT reserved FROM stock")
+                                .mapTo(Integer.class)
+                                .one()
+                        == 0);
+        assertThat(TransactionsExample.work(tcc, line(3))).isInstanceOf(Outcome.Committed.class);
+        assertThat(names(orders)).containsExactly("order 2");
+        Outcome<String> refused = tcc.begin("order-4").run(tx -> tx.enlist("inventory", line(1).toByteArray()));
+        assertThat(reason(refused)).contains("Not enough of 4711");
+        assertThatThrownBy(() -> TransactionsExample.inside(tcc, line(1))).hasMessageContaining("Not enough of 4711");
+        TransactionsExample.admin(tcc, done::add);
+        assertThat(tcc.outcome("order-3").orElseThrow().state()).isEqualTo(TxnState.ABORTED);
+    }
+
+    private static String reason(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Aborted<?> aborted ? aborted.reason() : "was " + outcome;
+    }
+
+    private static List<String> names(Handle orders) {
+        return orders.select("SELECT name FROM orders").mapTo(String.class).list();
+    }
+
+    private static Line line(int quantity) {
+        return Line.newBuilder().setSku("4711").setQuantity(quantity).build();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.coordkit.samples.manual;
+
+import org.jspecify.annotations.NullMarked;

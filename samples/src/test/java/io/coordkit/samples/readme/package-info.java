@@ -1,4 +1,0 @@
-@NullMarked
-package io.coordkit.samples.readme;
-
-import org.jspecify.annotations.NullMarked;
