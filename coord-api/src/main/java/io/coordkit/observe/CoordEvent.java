@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * An event in the life of a lock, an id generator or a transaction. Later versions may add kinds of events, so an
- * observer must ignore kinds that it does not know.
+ * An event in the life of a lock, an id generator, a transaction, a saga or a message. The events of sagas are in
+ * {@link io.coordkit.saga.SagaEvent}, and those of messages in {@link io.coordkit.outbox.OutboxEvent}. Later versions
+ * may add kinds of events, so an observer must ignore kinds that it does not know.
  */
 public interface CoordEvent {
 
@@ -90,6 +91,8 @@ public interface CoordEvent {
     /**
      * A transaction has begun, and its branches are called next. A branch is the part of a transaction that one
      * participant carries out.
+     *
+     * @param branches the number of branches so far; the transaction's body may add more
      */
     record TxnBegan(String gid, int branches) implements CoordEvent {}
 

@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * holder.
  *
  * <p>The metrics of sagas begin with {@code coordkit.saga}, and those of messages with {@code coordkit.outbox}. The page
- * {@code docs/production/databases.md} lists them. Thread-safe.
+ * {@code docs/production/monitoring.md} lists them. Thread-safe.
  */
 public final class MicrometerObserver implements CoordObserver {
     /** The greatest number of lock families, unless another one is set. */
