@@ -8,6 +8,8 @@ import java.util.concurrent.ExecutionException;
  * acknowledgement, so many keys are in flight at once. The next message of a key is sent only after the acknowledgement
  * of the one before.
  *
+ * <p>A process claims up to 2,048 messages for first attempts, and as many for repeats. Each key has up to 16 of these.
+ *
  * <p>The destination needs a time limit of its own. The outbox cannot take a message back from it, so the outbox keeps
  * its claim until the stage completes. At its {@code call-timeout}, it only warns. Must be thread-safe.
  */

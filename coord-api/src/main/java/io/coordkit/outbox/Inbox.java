@@ -9,6 +9,9 @@ import java.sql.SQLException;
  * same transaction as the receiver's own writes. A simultaneous call with the same id waits until that transaction has
  * ended.
  *
+ * <p>On MySQL and MariaDB, a duplicate that has waited for a failed call locks the gap around its id. Other ids then
+ * wait for its work. {@code once} frees the gap if it has begun the transaction itself, and has waited for over 250 ms.
+ *
  * <p>An id is 1 to 255 bytes in UTF-8. It is forgotten after the retention, by default 7 days. A later duplicate takes
  * effect again. Thread-safe.
  */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Lets operators see the undelivered messages of all processes, and repeat or skip them. Callers can drop messages, so
  * give only operators access. Times come from the database's clock.
  *
+ * <p>{@link #show}, {@link #retry} and {@link #skip} may read the whole table. An index on the id would slow every
+ * message.
+ *
  * <p>A {@code limit} is 1 to 1,000. The parameter {@code after} is empty for the first page, and then the
  * {@code position()} of the last entry. All methods throw a {@link io.coordkit.BackendUnreachableException} if the
  * database fails. Thread-safe.

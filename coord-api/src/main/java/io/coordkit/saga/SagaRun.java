@@ -39,6 +39,9 @@ public interface SagaRun {
     /**
      * Aborts the saga, unless it has reached a step that cannot be undone. Does not wait for the compensations.
      *
+     * <p>A local step locks its saga's row after a takeover, and from a call of a stored procedure on. This method, and
+     * another takeover, then wait until the step's transaction has ended.
+     *
      * @param reason 1 to 300 characters
      * @return true if the saga has aborted, by this call or earlier; false if it is too late
      */

@@ -34,6 +34,8 @@ public interface Sagas extends AutoCloseable {
     /**
      * Stores a saga in the caller's transaction. The saga runs if, and only if, that transaction commits.
      *
+     * <p>A duplicate start can lock the first saga's row. That saga then waits until the caller's transaction ends.
+     *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @throws IllegalStateException if the connection has auto-commit, or leads to another database
      * @throws SQLException if a statement fails. Roll the transaction back then. Above {@code READ COMMITTED}, a

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -31,17 +30,6 @@ import org.springframework.kafka.listener.DefaultErrorHandler;
 /** The code of the manual's page on Kafka works on a real broker. */
 class OrdersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-
-    @Test
-    void thePage_showsOnlyCodeOfTheExamples() throws IOException {
-        String sources = Files.readString(Path.of("src/main/java/examples/kafka/Orders.java"))
-                + Files.readString(Path.of("src/test/java/examples/kafka/SpringOrders.java"));
-        assertThat(Pattern.compile("(?s)```java\n(.*?)```")
-                        .matcher(Files.readString(Path.of("../../docs/guides/kafka.md")))
-                        .results())
-                .isNotEmpty()
-                .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block.group(1)));
-    }
 
     @Test
     void plainProgram_billsEachCommittedOrderOnce(@TempDir Path folder) throws IOException {

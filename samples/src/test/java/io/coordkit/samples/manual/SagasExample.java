@@ -37,7 +37,6 @@ abstract class SagasExample {
 
     abstract void show(String text);
 
-    // define begins
     SagaStep<Order, Void> reserve = SagaStep.local(
             "reserve",
             (step, order) -> takeStock(step.connection(), order),
@@ -57,10 +56,8 @@ abstract class SagasExample {
             .pivot(ship)
             .then(invoice)
             .deadline(Duration.ofDays(3));
-    // define ends
 
     void start(DataSource dataSource, ServiceAccess access, Order order) throws InterruptedException {
-        // start begins
         Coordkit kit = Coordkit.on(dataSource)
                 .saga(checkout)
                 .participant(PAYMENTS, "http://payments:8081", access)
@@ -76,15 +73,12 @@ abstract class SagasExample {
         if (!sagas.find("order-16").orElseThrow().cancel("The customer has called")) {
             show("It is too late to cancel");
         }
-        // start ends
     }
 
     void startInTransaction(Sagas sagas, Connection connection, Order order) throws SQLException {
-        // transaction begins
         connection.setAutoCommit(false);
         insertOrder(connection, order);
         sagas.start(connection, checkout, "order-18", order);
         connection.commit();
-        // transaction ends
     }
 }

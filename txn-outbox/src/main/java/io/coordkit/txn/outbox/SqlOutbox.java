@@ -22,7 +22,7 @@ import javax.sql.DataSource;
 
 /**
  * Opens an {@link Outbox} in PostgreSQL, MySQL, MariaDB or H2. Use the database that contains the application's own
- * data.
+ * data. Each destination uses one connection at a time, and more only to read messages above 4 KiB.
  *
  * <p>The tables {@code coordkit_outbox}, {@code coordkit_outbox_key}, {@code coordkit_outbox_skipped} and
  * {@code coordkit_inbox} are created unless they exist. Their scripts are resources in this package.
@@ -129,11 +129,16 @@ public final class SqlOutbox {
 
         /**
          * Limits how many calls this process makes to each destination at the same time: 1 to 256. From 3 on, first
-         * attempts and repeats each leave an eighth to the other kind, and at least one call.
+         * attempts and repeats each leave an eighth to the other kind, and at least one call. With 2, only one
+         * repeat runs.
          *
          * <p>By default, there are 8 calls, or fewer for a function if the pool has fewer than 12 connections. While
          * calls hang outside the database, up to 128 first attempts and 128 repeats run. An {@link AsyncDestination}
          * gets 3 calls, and the messages that only wait for its acknowledgement do not count.
+         *
+         * <p>A call hangs if it takes more than 1.25 s, and three times as long as recent deliveries. A function may
+         * then be waiting for a locked row. So it gets further threads only while it has more such calls than the
+         * outbox's pool has connections in use.
          */
         public Builder concurrency(int calls) {
             if (calls < 1 || calls > MOST_THREADS) {

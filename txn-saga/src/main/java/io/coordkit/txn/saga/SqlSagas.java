@@ -18,7 +18,8 @@ import javax.sql.DataSource;
 
 /**
  * Runs {@link Sagas} on PostgreSQL, MySQL, MariaDB or H2. The tables {@code coordkit_saga} and
- * {@code coordkit_saga_process} are created if they do not exist.
+ * {@code coordkit_saga_process} are created if they do not exist. Processes that share a backlog choose at random among
+ * its oldest sagas.
  *
  * <pre>{@code
  * Sagas sagas = SqlSagas.builder(dataSource).participant("payments", endpoint).open().register(CHECKOUT);
