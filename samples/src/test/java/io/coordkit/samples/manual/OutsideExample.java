@@ -31,7 +31,6 @@ final class OutsideExample {
         void cancel(String key, @Nullable String id) throws IOException;
     }
 
-    // steps begins
     class Payments implements OutsideSteps<Charge, String> {
         @Override
         public String onTry(OutsideCall call, Charge charge) throws IOException {
@@ -52,15 +51,12 @@ final class OutsideExample {
             provider.cancel(call.key(), id);
         }
     }
-    // steps ends
 
     Coordkit open(DataSource dataSource, ParticipantType<Charge, String> type) {
-        // participant begins
         KeyGuarantee guarantee = KeyGuarantee.repeatsAnswers(Duration.ofHours(23));
         Coordkit kit = Coordkit.on(dataSource)
                 .participant(type, new Payments().withGuarantee(guarantee))
                 .open();
-        // participant ends
         return kit;
     }
 }

@@ -1,15 +1,13 @@
 package io.coordkit.samples.manual;
 
+import io.coordkit.Coordkit;
 import io.coordkit.lock.LockClient;
-import io.coordkit.samples.proto.Line;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.Tcc;
-import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnService;
-import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.grpc.GrpcInquiries;
@@ -25,110 +23,102 @@ import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import javax.sql.DataSource;
 
-/** The examples of docs/guides/transactions.md, between the marks. */
+/** The Java of docs/guides/transactions.md, and that for gRPC in docs/guides/other-services.md. */
 final class TransactionsExample {
     private TransactionsExample() {}
 
-    private static final ParticipantType<Line, Void> INVENTORY =
-            ParticipantType.of("inventory", Codec.of(Line::toByteArray, Line::parseFrom));
+    record Line(String sku, int count) {}
+
+    static final ParticipantType<Line, Void> STOCK =
+            ParticipantType.of("stock", Codec.of(line -> Codec.text().write(line.count() + " " + line.sku()), bytes -> {
+                String[] parts = Codec.text().read(bytes).split(" ", 2);
+                return new Line(parts[1], Integer.parseInt(parts[0]));
+            }));
+
+    static Coordkit open(DataSource database) {
+        TccSteps<Line, Void> steps = steps();
+        Coordkit shop =
+                Coordkit.on(database).name("shop").participant(STOCK, steps).open();
+        return shop;
+    }
 
     private static TccSteps<Line, Void> steps() {
         String move = "UPDATE stock SET available = available + ?, reserved = reserved + ? WHERE sku = ?";
         return TccSteps.of(
                 (step, line) -> {
-                    long n = line.getQuantity();
-                    if (step.handle().execute(move + " AND available >= ?", -n, n, line.getSku(), n) == 0) {
-                        throw new RefusedException("Not enough of " + line.getSku());
+                    long n = line.count();
+                    if (step.handle().execute(move + " AND available >= ?", -n, n, line.sku(), n) == 0) {
+                        throw new RefusedException("Not enough of " + line.sku());
                     }
                     return null;
                 },
-                (step, line, none) -> step.handle().execute(move, 0, -line.getQuantity(), line.getSku()),
-                (step, line, none) ->
-                        step.handle().execute(move, line.getQuantity(), -line.getQuantity(), line.getSku()));
+                (step, line, none) -> step.handle().execute(move, 0, -line.count(), line.sku()),
+                (step, line, none) -> step.handle().execute(move, line.count(), -line.count(), line.sku()));
     }
 
-    static BranchEndpoint locked(DataSource inventoryDb, LockClient locks, InquiryEndpoint askShop) {
+    static BranchEndpoint locked(DataSource stockDb, LockClient locks, InquiryEndpoint askShop) {
         TccSteps<Line, Void> steps = steps();
-        // locking begins
-        GuardedParticipant inventory = GuardedParticipant.on(inventoryDb, INVENTORY, steps)
-                .locking(locks, Duration.ofSeconds(2), line -> List.of("product:" + line.getSku()))
+        GuardedParticipant stock = GuardedParticipant.on(stockDb, STOCK, steps)
+                .locking(locks, Duration.ofSeconds(2), line -> List.of("product:" + line.sku()))
                 .asks("shop", askShop)
                 .open();
-        // locking ends
-        return inventory;
+        return stock;
     }
 
     static Outcome<Void> once(Tcc tcc, String gid, Line line) throws InterruptedException {
-        // once begins
-        TxnService.Run work = () -> tcc.begin(gid).run(tx -> tx.enlist(INVENTORY, line));
+        TxnService.Run work = () -> tcc.begin(gid).run(tx -> tx.enlist(STOCK, line));
         Outcome<Void> outcome = tcc.runOnce(gid, Duration.ofSeconds(20), work);
-        // once ends
         return outcome;
     }
 
-    static BranchEndpoint participant(DataSource inventoryDb, Channel orders, Access access) {
+    static BranchEndpoint participant(DataSource stockDb, Channel toShop, Access access) {
         TccSteps<Line, Void> steps = steps();
-        // participant begins
-        GuardedParticipant inventory = GuardedParticipant.on(inventoryDb, INVENTORY, steps)
-                .asks("orders", GrpcInquiries.endpoint(orders, access))
+        GuardedParticipant stock = GuardedParticipant.on(stockDb, STOCK, steps)
+                .asks("shop", GrpcInquiries.endpoint(toShop, access))
                 .open();
-        // participant ends
-        return inventory;
+        return stock;
     }
 
-    static BindableService service(BranchEndpoint inventory, Access access) {
-        // service begins
-        BindableService service = GrpcParticipants.service(Map.of("inventory", inventory), access);
-        // service ends
+    static BindableService service(BranchEndpoint stock, Access access) {
+        BindableService service = GrpcParticipants.service(Map.of("stock", stock), access);
         return service;
     }
 
-    static Tcc coordinator(DataSource ordersDb, Channel inventory, Access access) {
-        // coordinator begins
+    static Tcc coordinator(DataSource shopDb, Channel toStock, Access access) {
         Tcc tcc = TccCoordinator.builder()
-                .log(SqlTxnLog.using(ordersDb))
-                .home("orders")
-                .participant("inventory", GrpcParticipants.endpoint(inventory, access))
+                .log(SqlTxnLog.using(shopDb))
+                .home("shop")
+                .participant("stock", GrpcParticipants.endpoint(toStock, access))
                 .open();
-        // coordinator ends
         return tcc;
     }
 
     static BindableService answers(Tcc tcc, Access access) {
-        // answers begins
-        BindableService answers = GrpcInquiries.service(Map.of("orders", tcc.inquiries()), access);
-        // answers ends
+        BindableService answers = GrpcInquiries.service(Map.of("shop", tcc.inquiries()), access);
         return answers;
     }
 
-    static void outcomes(Tcc tcc, Line line, Consumer<String> done) throws InterruptedException {
-        // outcomes begins
+    static Outcome<String> outcomes(Tcc tcc, Line line) throws InterruptedException {
         Outcome<String> outcome = tcc.begin("order-1")
                 .timeout(Duration.ofSeconds(5))
                 .awaitPhase2(Duration.ofSeconds(2)) // only if you must read what you wrote
                 .run(tx -> {
-                    tx.enlist(INVENTORY, line);
+                    tx.enlist(STOCK, line);
                     return "order 1";
                 });
-        if (outcome instanceof Outcome.Committed<String> committed) {
-            done.accept(committed.value() + " is sold");
-        } else if (outcome instanceof Outcome.Aborted<String> aborted) {
-            done.accept("not sold: " + aborted.reason());
-        } else if (outcome instanceof Outcome.Unknown<String> unknown) {
-            done.accept("not known yet: " + tcc.outcome(unknown.gid()));
+        if (outcome instanceof Outcome.Aborted<String> aborted) {
+            System.out.println("Not sold: " + aborted.reason());
         }
-        // outcomes ends
+        return outcome;
     }
 
     static Outcome<String> work(Tcc tcc, Line line) throws InterruptedException {
-        // work begins
         Outcome<String> outcome = tcc.begin("order-2")
                 .run(
                         tx -> {
-                            tx.enlist(INVENTORY, line);
+                            tx.enlist(STOCK, line);
                             return "order 2";
                         },
                         (connection, value) -> {
@@ -138,26 +128,6 @@ final class TransactionsExample {
                                 insert.executeUpdate();
                             }
                         });
-        // work ends
         return outcome;
-    }
-
-    static void inside(Tcc tcc, Line line) throws InterruptedException {
-        // inside begins
-        tcc.begin("order-5").run(tx -> tx.enlist(INVENTORY, line)).orElseThrow();
-        // inside ends
-    }
-
-    static void admin(Tcc tcc, Consumer<String> done) {
-        // admin begins
-        TxnAdmin admin = tcc.admin();
-        for (TxnStatus status : admin.needingAttention(100)) {
-            admin.show(status.gid()).stream()
-                    .flatMap(details -> details.branches().stream())
-                    .forEach(branch -> done.accept(branch.participant() + ": " + branch.lastResult()));
-            admin.retry(status.gid()); // when the participant works again
-        }
-        admin.force("order-3", false, "the customer has left; ticket 1234");
-        // admin ends
     }
 }

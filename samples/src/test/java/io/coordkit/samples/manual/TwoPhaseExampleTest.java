@@ -3,27 +3,20 @@ package io.coordkit.samples.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
-import io.coordkit.CoordkitConfig;
 import io.coordkit.samples.proto.Line;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.TwoPhase;
-import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
-import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.XaParticipant;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.h2.jdbcx.JdbcDataSource;
@@ -31,7 +24,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/guides/two-phase-commit.md are those compiled here, and they do what they say. */
+/** The examples of docs/guides/two-phase-commit.md do what they say. */
 class TwoPhaseExampleTest {
     private static JdbcDataSource database(String name) {
         JdbcDataSource database = new JdbcDataSource();
@@ -40,48 +33,23 @@ class TwoPhaseExampleTest {
     }
 
     @Test
-    void theExamplesShownAreThoseCompiledHere() throws Exception {
-        List<String> shown = ShownCode.in(Path.of("../docs/guides/two-phase-commit.md"));
-        List<String> marks = List.of("coordinator", "run", "byName", "participant");
-        assertThat(shown).hasSameSizeAs(marks);
-        for (int i = 0; i < marks.size(); i++) {
-            ShownCode.requireCompiled(shown.get(i), "TwoPhaseExample.java", marks.get(i));
-        }
-    }
-
-    @Test
     void theExamplesRun() throws Exception {
         JdbcDataSource ordersDb = database("orders");
         JdbcDataSource stockDb = database("stock");
         try (Handle orders = Jdbi.open(ordersDb);
                 Handle stock = Jdbi.open(stockDb);
-                TwoPhase twoPhase = TwoPhaseExample.coordinator(SqlTxnLog.using(database("log")), ordersDb, stockDb)) {
+                Coordkit kit = TwoPhaseExample.open(database("log"), ordersDb.getURL(), stockDb.getURL())) {
             orders.execute("CREATE TABLE orders (id BIGINT PRIMARY KEY)");
             stock.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY, available INT)");
             stock.execute("INSERT INTO stock VALUES ('4711', 5)");
-            assertThat(TwoPhaseExample.run(twoPhase, XaDatabase.of("stock", stockDb)))
-                    .isEqualTo(new Outcome.Committed<>("order-1", 1L));
-            while (!twoPhase.outcome("order-1").orElseThrow().state().isFinished()) {
+            assertThat(TwoPhaseExample.run(kit)).isEqualTo(new Outcome.Committed<>("order-1", 1L));
+            while (!kit.twoPhase().outcome("order-1").orElseThrow().state().isFinished()) {
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
             }
             assertThat(stock.select("SELECT available FROM stock")
                             .mapTo(Integer.class)
                             .one())
                     .isEqualTo(3);
-        }
-    }
-
-    @Test
-    void theExampleByPropertiesRuns() throws Exception {
-        JdbcDataSource stockDb = database("stock");
-        Properties settings = new Properties();
-        settings.put("coordkit.two-phase.log", database("log").getURL());
-        settings.put("coordkit.two-phase.databases.stock.jdbc-url", stockDb.getURL());
-        try (Handle stock = Jdbi.open(stockDb);
-                Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(settings))) {
-            stock.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY, available INT)");
-            stock.execute("INSERT INTO stock VALUES ('4711', 5)");
-            assertThat(TwoPhaseExample.byName(kit)).isEqualTo(new Outcome.Committed<>("order-2", 1));
         }
     }
 
@@ -110,9 +78,9 @@ class TwoPhaseExampleTest {
 
     private static BranchReply ask(XaParticipant<Line> participant, String gid, Operation operation, int quantity) {
         Line line = Line.newBuilder().setSku("4711").setQuantity(quantity).build();
-        TxnOrigin origin = new TxnOrigin("orders", "shop-1/1", 1, Instant.now().plusSeconds(60));
+        TxnOrigin origin = new TxnOrigin("shop", "shop-1/1", 1, Instant.now().plusSeconds(60));
         return participant
-                .call(new BranchCall(gid, "1", "inventory", operation, 1, origin, Payload.of(line.toByteArray()), ""))
+                .call(new BranchCall(gid, "1", "stock", operation, 1, origin, Payload.of(line.toByteArray()), ""))
                 .toCompletableFuture()
                 .join();
     }

@@ -12,6 +12,11 @@ import org.jdbi.v3.core.Jdbi;
  * needs the setting {@code max_prepared_transactions}, and all processes must use the same account. The coordinators
  * and participants that use this database open the connections. Immutable.
  *
+ * <p>Connections may come without auto-commit. These options of MySQL Connector/J make no difference:
+ * {@code useAffectedRows}, {@code useLocalSessionState}, {@code useLocalTransactionState},
+ * {@code rewriteBatchedStatements}, {@code allowMultiQueries}, {@code useServerPrepStmts}, {@code cachePrepStmts} and
+ * {@code pinGlobalTxToPhysicalConnection}.
+ *
  * @param name the name of this database. It must be the same at every start, because the transaction log and the
  *     database store it
  * @param source opens connections

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TakeoverTest {
     private static final int ROUNDS = TestSize.of(1, 3);
     private static final int ATTEMPTS = 5;
-    /** The bound in docs/guides/two-phase-commit.md: one and a third leases, and two scans. */
+    /** The bound in docs/how-it-works/transactions.md: one and a third leases, and two scans. */
     private static final Duration BOUND =
             HaltingCoordinator.LEASE.multipliedBy(4).dividedBy(3).plus(HaltingCoordinator.LOOKS.multipliedBy(2));
 

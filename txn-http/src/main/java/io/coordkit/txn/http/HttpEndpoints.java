@@ -22,7 +22,9 @@ import java.time.Duration;
  * is repeated later. Redirects are not followed. An answer may have at most 1 MiB.
  *
  * <p>Unless an endpoint is given a timeout, a call may take as long as its coordinator, saga or outbox waits, and at
- * least 5 s. After an answer with {@code Retry-After}, the same request is not sent for that time, up to a minute.
+ * least 5 s. After the status 429 or 503 with {@code Retry-After}, the same request is not sent for that time, up to a
+ * minute. Its repeat waits, or fails as busy if the wait would take more than half of its time. Other requests are not
+ * delayed.
  *
  * <p>Connections can be lost without notice. So new connections are used if a request breaks twice, or if it times out
  * while no other one is answered. This does not hold for a client of the application.

@@ -28,6 +28,11 @@ import org.slf4j.LoggerFactory;
  * cancel the branches of every coordinator, and abort undecided transactions whose coordinator is gone. It can also call
  * the participants of sagas, and deliver messages.
  *
+ * <p>A call may take 10 minutes. Each endpoint that may block gets 32 threads, and one kind of call at most 28 of them.
+ * A call that finds no thread within 2.5 s is answered with {@code busy}, which is logged once in 10 s. Each destination
+ * gets 32 threads, and up to 128 for each kind of attempt while calls hang. A message waits up to 15 s for a thread. A
+ * repeat of a message whose call still runs waits for the outcome of that call.
+ *
  * <p>Endpoints that may block are called on daemon threads, which exist only while there is work. So there is nothing
  * to close. The caller closes the endpoints. Thread-safe.
  */

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class sets the system properties {@code nodelay}, {@code maxRspTime} and {@code maxIdleConnections} below
  * {@code sun.net.httpserver}, unless they are set already. They apply to all such servers of the JVM, and the JDK reads
- * them only once. If the application starts another such server earlier, set them on the command line. docs/reference/http-protocol.md has
- * their values and reasons.
+ * them only once. If the application starts another such server earlier, set them on the command line.
+ * {@code docs/guides/other-services.md} has their values and reasons.
  *
  * <p>Thread-safe.
  */
