@@ -78,7 +78,9 @@ class MetadataTest {
                 .allSatisfy(found -> assertThat(page.rows().get(prefix + dashed(found.group(1))))
                         .extracting(SettingsPage.Row::description)
                         .asString()
-                        .as("docs/reference/settings.md; copy its first sentence to @param %s of %s", found.group(1), part)
+                        .as(
+                                "docs/reference/settings.md; copy its first sentence to @param %s of %s",
+                                found.group(1), part)
                         .startsWith(found.group(2).strip()));
     }
 
@@ -91,6 +93,6 @@ class MetadataTest {
         }
         assertThat(all)
                 .contains("The store of the locks", "\"coordkit.ids\"", "\"coordkit.schema\"", "\"app:redis\"")
-                .containsPattern("\"coordkit.locks.ttl\"[^}]*\"defaultValue\": \"PT30S\"");
+                .containsPattern("\"coordkit.locks.ttl\"[^}]*\"defaultValue\": \"30s\"");
     }
 }

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +32,9 @@ public final class SettingsPage {
             "boolean", "java.lang.Boolean",
             "list", "java.util.List<java.lang.String>",
             "text", "java.lang.String");
+
+    /** A row with this meaning lists several keys. Each one copies the row with the same last part in that section. */
+    private static final Pattern REFERENCE = Pattern.compile("As in (coordkit\\.\\S+)");
 
     private final Map<String, Row> rows = new LinkedHashMap<>();
 
@@ -56,15 +61,18 @@ public final class SettingsPage {
             if (line.startsWith("| `coordkit.")) {
                 List<String> cells =
                         Stream.of(line.split("\\|", -1)).map(String::strip).toList();
-                add(cells.get(1).replace("`", ""), new Row(cells.get(2), cells.get(3), cells.get(4), cells.get(5)));
+                Row row = new Row(cells.get(2), cells.get(3), cells.get(4), cells.get(5));
+                CODE.matcher(cells.get(1)).results().forEach(key -> add(key.group(1), row));
             }
         }
         below(TCC).forEach((key, row) -> add("coordkit.two-phase." + key, row));
     }
 
     private void add(String key, Row row) {
-        if (key.endsWith("sentinel-*")) {
-            below("coordkit.locks.sentinel-").forEach((end, ofLocks) -> add(key.replace("*", end), ofLocks));
+        Matcher reference = REFERENCE.matcher(row.description());
+        if (reference.matches()) {
+            String original = reference.group(1) + key.replaceFirst(".*\\.(worker-)?", ".");
+            rows.putIfAbsent(key, Objects.requireNonNull(rows.get(original), original + " must stand before " + key));
         } else if (!key.endsWith("floor.*")) {
             rows.putIfAbsent(key, row);
         }

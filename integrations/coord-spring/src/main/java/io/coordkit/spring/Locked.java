@@ -39,10 +39,28 @@ import java.lang.annotation.Target;
  *
  * <p>The lock is only acquired for calls through Spring, as with {@code @Transactional}. A call on {@code this} does
  * not go through Spring. Private, final and static methods cannot be locked, nor can the methods that initialize or
- * destroy a bean. The application does not start if one of them has this annotation.
+ * destroy a bean. The application does not start if one of them has this annotation. A lazy bean fails when it is
+ * created.
  *
  * <p>This annotation can be put on your own annotations for methods, which may use {@code @AliasFor}. Its texts may
- * contain properties of the application, as in <code>${report.time}</code>.
+ * contain properties of the application, as in <code>${report.time}</code>. A method can have only one lock.
+ *
+ * <h2>Asynchronous methods</h2>
+ *
+ * <ul>
+ *   <li>A busy lock fails the future, the publisher or the coroutine. A caller that cancels while it waits for the lock
+ *       withdraws its call.
+ *   <li>An inner method enters the lock of a future again if it is called before the outer method returns. For a
+ *       publisher, it must be part of the same subscription. For a coroutine, it must be a {@code suspend} function that
+ *       the coroutine calls. The inner method then starts on its caller's thread.
+ *   <li>Access checks on the method run before the thread changes. For futures, beans of type {@code TaskDecorator}
+ *       carry values to the method. For example, {@code DelegatingSecurityContextRunnable::new} carries the security
+ *       context. The contexts of Reactor and of a coroutine reach the method unchanged.
+ *   <li>With {@code @Async}, the executor's thread waits for the lock and runs the method. The lock is held until the
+ *       returned future has ended. Only such a method may return a plain {@code Future}.
+ *   <li>A {@code suspend} function starts on the dispatcher of its caller. If it can be skipped, it must return
+ *       {@code Unit}, {@code Boolean} or a nullable type.
+ * </ul>
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -51,7 +69,8 @@ public @interface Locked {
 
     /**
      * The name of the lock. Parts in <code>#{...}</code> are SpEL expressions, in which <code>#name</code> is a
-     * parameter of the method, and <code>&#64;name</code> is a bean.
+     * parameter of the method, and <code>&#64;name</code> is a bean. A call fails if an expression gives an object
+     * without a {@code toString} method, because its hash code would give one key several locks.
      */
     String value();
 

@@ -15,9 +15,8 @@ import org.springframework.stereotype.Component;
  * That transaction also writes the guard's row. So the step's writes to that database take effect once or not at all,
  * however often its call arrives. After a deadlock or an optimistic locking failure, the whole step runs again.
  *
- * <p><b>Not promised:</b> writes on other threads or to other databases may be repeated. Statements that commit are not
- * refused. See {@code docs/guides/spring-participants.md}, which also explains the properties below
- * {@code coordkit.participants}.
+ * <p><b>Not promised:</b> writes on other threads or to other databases may be repeated. See
+ * {@code docs/guides/spring-participants.md}, and the rules in {@code docs/reference/your-code.md}.
  */
 @Documented
 @Target(ElementType.TYPE)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class SettingsPageTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern KEY_SHOWN = Pattern.compile("(?m)^\\| `coordkit\\.([^`]+)`");
+    private static final Pattern KEY_SHOWN = Pattern.compile("(?m)(?:^\\||\\G,) `coordkit\\.([^`]+)`");
     private static final Pattern KEY_READ = Pattern.compile(
             "(?:\\.(?:text|requireText|duration|integer|number|flag|choices?|below)\\(\\s*|keyStart \\+ )\"([a-z-]*[a-z])\"");
 

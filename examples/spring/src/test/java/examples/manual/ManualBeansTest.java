@@ -1,0 +1,77 @@
+package examples.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.txn.TxnAbortedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.StringUtils;
+
+/** A reader can paste the beans of all pages into one application. */
+class ManualBeansTest extends SpringTestExample {
+    private static final Path DOCS = Path.of("../../docs");
+    private static final Pattern BEAN = Pattern.compile(
+            "(?m)^ *@(?:Bean|Service|Component|Configuration|Participant)\\b.*\n.*? (\\w+)(?:\\(| \\{)");
+
+    @Test
+    void beansOfTheSpringPages_startTogether(@Autowired ApplicationContext context) throws IOException {
+        assertThat(beansInPages("spring-.*"))
+                .isNotEmpty()
+                .doesNotHaveDuplicates()
+                .allMatch(context::containsBean);
+    }
+
+    /** These beans need Kafka or MyBatis-Plus, so other modules compile them. */
+    @Test
+    void beansOfOtherPages_haveOtherNames(@Autowired ApplicationContext context) throws IOException {
+        assertThat(beansInPages("(?!spring-).*"))
+                .isNotEmpty()
+                .doesNotHaveDuplicates()
+                .noneMatch(context::containsBean);
+    }
+
+    @Test
+    void aPurchase_isConfirmedOrRefused(@Autowired Checkout checkout) throws InterruptedException {
+        assertThat(checkout.buy(new Stock.Line("teapot", 2))).isEqualTo(1900);
+        assertThatThrownBy(() -> checkout.buy(new Stock.Line("teapot", 2))).isInstanceOf(TxnAbortedException.class);
+        kit.awaitIdle(Duration.ofMinutes(1));
+
+        assertThat(numbers("SELECT sold FROM products WHERE sku = 'teapot'")).containsExactly(2L);
+    }
+
+    @Test
+    void aRaisedPrice_isRecordedByTheJob(@Autowired Prices prices) {
+        prices.raise("tea", 50);
+        prices.recordHistory();
+
+        assertThat(numbers("SELECT price FROM price_history WHERE sku = 'tea'")).containsExactly(450L);
+    }
+
+    private List<Long> numbers(String query) {
+        return jdbc.queryForList(query, Long.class);
+    }
+
+    private static List<String> beansInPages(String pageName) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(DOCS)) {
+            for (Path file : files.toList()) {
+                if (file.getFileName().toString().matches(pageName + "\\.md")) {
+                    BEAN.matcher(Files.readString(file))
+                            .results()
+                            .forEach(bean -> names.add(StringUtils.uncapitalize(bean.group(1))));
+                }
+            }
+        }
+        return names;
+    }
+}

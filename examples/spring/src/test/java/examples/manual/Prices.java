@@ -1,0 +1,30 @@
+package examples.manual;
+
+import io.coordkit.spring.Locked;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
+
+/** A method and a job that run under locks. The job needs {@code @EnableScheduling} in the application. */
+@Service
+class Prices {
+    private final JdbcTemplate jdbc;
+
+    Prices(JdbcTemplate jdbc) {
+        this.jdbc = jdbc;
+    }
+
+    @Locked("sku:#{#sku}")
+    @Transactional
+    public void raise(String sku, long cents) {
+        long price = jdbc.queryForObject("SELECT price FROM products WHERE sku = ?", Long.class, sku);
+        jdbc.update("UPDATE products SET price = ? WHERE sku = ?", price + cents, sku);
+    }
+
+    @Scheduled(cron = "0 0 3 * * *")
+    @Locked(value = "price-history", atLeast = "10s", atMost = "1h")
+    public void recordHistory() {
+        jdbc.update("INSERT INTO price_history SELECT CURRENT_DATE, sku, price FROM products");
+    }
+}

@@ -1,0 +1,6 @@
+CREATE TABLE products (sku VARCHAR(40) PRIMARY KEY, price BIGINT NOT NULL, available INT NOT NULL, sold INT NOT NULL);
+CREATE TABLE price_history (recorded DATE NOT NULL, sku VARCHAR(40) NOT NULL, price BIGINT NOT NULL);
+CREATE TABLE orders (id VARCHAR(40) PRIMARY KEY, state VARCHAR(10) NOT NULL);
+CREATE TABLE invoices (id VARCHAR(40) NOT NULL);
+
+INSERT INTO products VALUES ('teapot', 1900, 3, 0), ('tea', 400, 10, 0);
