@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * This includes the mutexes that semaphores consist of. {@link #readers} and {@link #writers} return the same tools
  * for read-write locks.
  *
+ * <p>Each forced release logs a warning with its reason, and sends a {@code LockForced} event. After
+ * {@code forceRelease}, the old holder runs its {@code onLost} actions before it releases the lock.
+ *
  * <p>Get an instance from {@link LockClient#admin}. Thread-safe. Each call to the store waits up to 10 seconds for the
  * answer, and then throws a {@link BackendUnreachableException}. Even then, a forced release may have taken effect, and
  * the lock may have a new holder. So inspect the lock before you repeat the call, or you may take the lock from that

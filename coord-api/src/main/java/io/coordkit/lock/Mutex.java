@@ -91,6 +91,8 @@ public interface Mutex {
      * day. If a job ends before the machine with the slowest clock has started it, that machine still finds the lock
      * taken.
      *
+     * <p>If no caller receives the lock, for example because {@code acquire} was interrupted, it is free at once.
+     *
      * @param atLeast greater than the difference between the machines' clocks, and at most {@code atMost}
      */
     default Mutex withLease(Duration atLeast, Duration atMost) {

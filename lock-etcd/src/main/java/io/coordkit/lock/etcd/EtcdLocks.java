@@ -39,6 +39,9 @@ import io.etcd.jetcd.Client;
  * <p>etcd counts TTLs in whole seconds and has a minimum. A TTL of 100 ms works, but if a process dies, its locks stay
  * blocked for two seconds.
  *
+ * <p>If an answer is lost while a lock with a lease is taken or extended, an etcd lease without keys can stay until its
+ * time is over. It blocks nothing.
+ *
  * <h2>Settings</h2>
  *
  * <p>{@link io.coordkit.lock.Locks#open(String, io.coordkit.config.Settings, io.coordkit.observe.CoordObserver)} reads

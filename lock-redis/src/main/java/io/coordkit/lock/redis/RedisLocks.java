@@ -34,6 +34,11 @@ import org.redisson.api.RedissonClient;
  * restart. After a failover, the last number may be lost, because it may not have reached the new primary. Tokens then
  * rise if the clock of the new primary lags behind the old one's by less than the failover took.
  *
+ * <p><b>Planned failovers.</b> The client follows the redirections of a cluster. If an old primary refuses a write with
+ * {@code READONLY}, the client opens new connections and repeats the call. With sentinels, it asks for the primary
+ * twice per second, because the old primary accepts writes for about ten more seconds and then loses them. Connections
+ * that have gone silent are replaced within ten seconds of the first unanswered call.
+ *
  * <h2>What is not promised</h2>
  *
  * <p>Two clients can hold the same lock after a failover. Redis replicates asynchronously, so a lock can be lost with

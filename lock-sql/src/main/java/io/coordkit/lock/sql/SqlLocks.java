@@ -20,8 +20,19 @@ import javax.sql.DataSource;
  *
  * <p><b>Waiting.</b> On PostgreSQL, a release notifies one waiter. On other databases, and behind a pooler that
  * delivers no notifications, each client looks for free locks with one query for all names. The interval is a tenth of
- * the time that it has waited, between 5 ms and 1 s. A client that releases a lock and requests it again at once does
- * not keep it from the others.
+ * the time that it has waited, between 5 ms and 1 s, plus up to half at random. A client that releases a lock and
+ * requests it again at once does not keep it from the others.
+ *
+ * <p>On PostgreSQL, a released lock is reserved for the notified waiter for one second. If that waiter has died,
+ * another one gets the lock soon afterwards. If several have died, this can take 8 s. A client polls while its pool has
+ * no free connection for notifications. On other databases, a waiter that has waited for 100 ms comes before the client
+ * that released the lock. If the waiter has died, that client can get the lock again after about 2 s.
+ *
+ * <p>If 100 clients wait for one lock for a long time, they send at most 40 queries per second to PostgreSQL, and at
+ * most 120 to other databases. On PostgreSQL, each release adds up to three.
+ *
+ * <p>If PostgreSQL crashes right after a release, the lock can stay taken until its TTL is over. The release of a lock
+ * with a lease survives a crash.
  *
  * <h2>What is not promised</h2>
  *

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.Test;
 
-/** Runs the queries that docs/guides/locks.md gives to operators. */
+/** Runs the queries that docs/reference/lock-stores.md gives to operators. */
 @CoordkitServers
 class OperatorQueriesTest {
     private static final Pattern QUERY = Pattern.compile("(?s)\n-- [^\n]+\n(SELECT .*?);");
@@ -29,7 +29,7 @@ class OperatorQueriesTest {
 
     @Test
     void eachQuery_showsTheHeldLocksWithNamesAndTimes() throws Exception {
-        List<String> queries = QUERY.matcher(Files.readString(Path.of("../docs/guides/locks.md")))
+        List<String> queries = QUERY.matcher(Files.readString(Path.of("../docs/reference/lock-stores.md")))
                 .results()
                 .map(query -> query.group(1))
                 .toList();

@@ -22,6 +22,9 @@ import org.apache.curator.framework.CuratorFramework;
  * counts from the moment when the last confirmed request to the leader was sent. The nodes of requests that have ended
  * are deleted, and a failed deletion is repeated until it succeeds. Empty queues are deleted too.
  *
+ * <p>A lock with a lease is a persistent node. After its time, the next request for the lock deletes it, or the next
+ * call of {@code inspect} or {@code list}. Locks without a lease do not depend on the servers' wall clocks.
+ *
  * <h2>What is not promised</h2>
  *
  * <ul>
@@ -49,6 +52,10 @@ import org.apache.curator.framework.CuratorFramework;
  * an answer is limited by its {@code jute.maxbuffer}, 1 MiB by default. A larger answer ends the client's session, and
  * all its locks are lost. If there are more than a few thousand names, raise the limit in the client's
  * {@code ZKClientConfig}. A connection that was opened by URI accepts 256 MiB.
+ *
+ * <p>{@code admin().page} also reads all names at once, and keeps them in memory until the last page. With your own
+ * Curator client, it refuses if {@code jute.maxbuffer} has less than 256 bytes for each lock. By default, that allows
+ * about 4,000 locks. If your names are longer, raise the limit further.
  *
  * <h2>Addresses</h2>
  *

@@ -4,20 +4,17 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Consumer;
 
-/** The examples of docs/guides/coming-from.md, between the marks. */
+/** The code of docs/guides/coming-from.md. */
 final class ComingFromExample {
     private ComingFromExample() {}
 
-    static void both(Lock oldLock, LockClient locks, Consumer<String> done) throws InterruptedException {
-        // both begins
+    static void both(Lock oldLock, LockClient locks) throws InterruptedException {
         oldLock.lock();
         try (Hold hold = locks.mutex("sku:4711").acquire(Duration.ofSeconds(30))) {
-            done.accept("holding both, with token " + hold.token());
+            System.out.println("Holding both, with token " + hold.token());
         } finally {
             oldLock.unlock();
         }
-        // both ends
     }
 }
