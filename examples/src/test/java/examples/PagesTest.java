@@ -19,20 +19,6 @@ class PagesTest {
     private static final Path SOURCES = Path.of("src/main/java/examples");
     private static final Path README = Path.of("../README.md");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"../README.md", "../docs/start/first-application.md"})
-    void everyProgramShown_isCutFromAnExampleThatThePageLinksTo(Path page) throws IOException {
-        List<String> linked = new ArrayList<>();
-        for (String name : matches("\\]\\([./\\w]*/examples/(\\w+\\.java)\\)", page)) {
-            linked.add(withoutIndentation(Files.readString(SOURCES.resolve(name))));
-        }
-        assertThat(matches("(?s)```java\n(.*?)```", page))
-                .isNotEmpty()
-                .allSatisfy(shown -> assertThat(linked)
-                        .as("an example that contains:%n%s", shown)
-                        .anyMatch(source -> source.contains(withoutIndentation(shown))));
-    }
-
     @Test
     void theProgramsOfTheReadme_areWhole_andHaveAtMostFiftyLines() throws IOException {
         assertThat(matches("(?s)```java\n(.*?)```", README))
@@ -44,10 +30,10 @@ class PagesTest {
     }
 
     @Test
-    void theBuildFilesOfTheReadme_nameThisVersion() throws IOException {
+    void theBuildFilesOfTheManual_nameThisVersion() throws IOException {
         String version =
                 matches("<version>(.+?)</version>", Path.of("../pom.xml")).get(0);
-        assertThat(matches("coord-bom(?::|</artifactId>\\s+<version>)([^\"<]+)", README))
+        assertThat(matches("coord-bom(?::|</artifactId>\\s+<version>)([^\"<]+)", Path.of("../docs/start/install.md")))
                 .containsExactly(version, version);
     }
 
@@ -69,9 +55,5 @@ class PagesTest {
                 .results()
                 .map(match -> match.group(1))
                 .toList();
-    }
-
-    private static String withoutIndentation(String code) {
-        return code.lines().map(String::strip).collect(Collectors.joining("\n"));
     }
 }

@@ -95,7 +95,7 @@ class ReleaseIT {
     }
 
     @Test
-    void mavenProjectOfTheReadme_runs(@TempDir Path project) throws Exception {
+    void mavenProjectOfTheManual_runs(@TempDir Path project) throws Exception {
         String repository =
                 "<repositories><repository><id>staged</id><url>${coordkit.repository}</url></repository></repositories>";
         save(project, "java", "src/main/java/FirstLock.java", "", "");
@@ -105,7 +105,7 @@ class ReleaseIT {
     }
 
     @Test
-    void gradleProjectOfTheReadme_runs(@TempDir Path project) throws Exception {
+    void gradleProjectOfTheManual_runs(@TempDir Path project) throws Exception {
         assumeInstalled("gradle");
         save(project, "java", "src/main/java/FirstLock.java", "", "");
         save(
@@ -198,10 +198,11 @@ class ReleaseIT {
                 .resolve("io/coordkit/" + module + "/" + VERSION + "/" + module + "-" + VERSION + ending);
     }
 
-    /** Saves the README's first block in a language, with the version of the release and one more replacement. */
+    /** Saves the manual's first block in a language, with the version of the release and one more replacement. */
     private static void save(Path project, String language, String file, String text, String replacement)
             throws IOException {
-        String block = found("(?s)```" + language + "\n(.*?)```", ROOT.resolve("README.md"))
+        String page = language.equals("java") ? "README.md" : "docs/start/install.md";
+        String block = found("(?s)```" + language + "\n(.*?)```", ROOT.resolve(page))
                 .get(0);
         Files.createDirectories(project.resolve(file).getParent());
         Files.writeString(
