@@ -12,7 +12,6 @@ import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-// servers begins
 @CoordkitServers(locks = "redis")
 class ServersExampleTest {
     @Test
@@ -30,4 +29,3 @@ class ServersExampleTest {
         assertThatThrownBy(() -> Locks.open(redis.uri())).isInstanceOf(BackendUnreachableException.class);
     }
 }
-// servers ends

@@ -23,7 +23,7 @@ class WriteABackendTest {
 
     @Test
     void theSourcesShownAreThoseCompiledHere() throws IOException {
-        List<String> shown = ShownCode.in(DOCUMENT);
+        List<String> shown = ManualTest.snippets(DOCUMENT);
         assertThat(shown).hasSize(SHOWN.size() + 1);
         for (int i = 0; i < SHOWN.size(); i++) {
             String source = Files.readString(SOURCES.resolve(SHOWN.get(i)));
@@ -31,7 +31,8 @@ class WriteABackendTest {
                     .as(SHOWN.get(i))
                     .isEqualTo(TAG.matcher(source).replaceAll(""));
         }
-        ShownCode.requireCompiled(shown.get(SHOWN.size()), "ServersExampleTest.java", "servers");
+        String servers = Files.readString(SOURCES.resolve("../manual/ServersExampleTest.java"));
+        assertThat(ManualTest.withoutLayout(servers)).contains(ManualTest.withoutLayout(shown.get(SHOWN.size())));
     }
 
     @Test
