@@ -13,6 +13,10 @@ import org.slf4j.LoggerFactory;
 /** Threads that several kinds of work use by their {@link Shares}. They exist only while there is work. Thread-safe. */
 public final class SharedPool {
     private static final Logger log = LoggerFactory.getLogger(SharedPool.class);
+
+    /** Loaded early, because a class whose initialization runs out of memory stays unusable. */
+    private static final Runbook RUNBOOK = Runbook.INTERNAL_TASK;
+
     private static final ThreadLocal<@Nullable Worker> CURRENT = new ThreadLocal<>();
 
     private final ThreadPoolExecutor threads;
@@ -94,7 +98,10 @@ public final class SharedPool {
         try {
             task.run();
         } catch (RuntimeException | Error e) { // the tasks that wait for this thread must still run
-            log.error("A background task failed. This is a defect in Coordkit, or the memory was used up", e);
+            log.error(
+                    "A background task failed. This is a defect in Coordkit, or the memory was used up. {}",
+                    RUNBOOK.see(),
+                    e);
         } finally {
             countDown();
         }

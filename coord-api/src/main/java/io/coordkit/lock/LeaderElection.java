@@ -1,6 +1,7 @@
 package io.coordkit.lock;
 
 import io.coordkit.internal.Backoff;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -93,8 +94,9 @@ public final class LeaderElection implements AutoCloseable {
             } catch (LeaderFailed e) {
                 log.error(
                         "Election '{}': the leader's code failed. Another candidate may lead now, and this one waits to lead"
-                                + " again",
+                                + " again. {}",
                         label(),
+                        Runbook.APPLICATION_CODE.see(),
                         e.getCause());
                 pause();
             }

@@ -1,6 +1,7 @@
 package io.coordkit.lock;
 
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordEvent;
@@ -148,7 +149,7 @@ final class LockDriver implements LockEffects {
         try {
             effect.accept(this);
         } catch (RuntimeException | Error e) {
-            log.error("Lock '{}': an internal action failed; continuing", label(), e);
+            log.error("Lock '{}': an internal action failed; continuing. {}", label(), Runbook.INTERNAL_TASK.see(), e);
         }
     }
 
@@ -243,7 +244,7 @@ final class LockDriver implements LockEffects {
         try {
             listener.run();
         } catch (RuntimeException | Error e) {
-            log.error("Lock '{}': an onLost action failed", label(), e);
+            log.error("Lock '{}': an onLost action failed. {}", label(), Runbook.APPLICATION_CODE.see(), e);
         }
     }
 

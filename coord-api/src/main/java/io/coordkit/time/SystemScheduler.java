@@ -1,5 +1,6 @@
 package io.coordkit.time;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class SystemScheduler implements Scheduler {
     private static final Logger log = LoggerFactory.getLogger(SystemScheduler.class);
+
+    /** Loaded early, because a class whose initialization runs out of memory stays unusable. */
+    private static final Runbook RUNBOOK = Runbook.INTERNAL_TASK;
 
     private final ScheduledThreadPoolExecutor executor;
 
@@ -47,7 +51,9 @@ public final class SystemScheduler implements Scheduler {
             task.run();
         } catch (RuntimeException | Error e) {
             log.error(
-                    "A scheduled task failed. This is a defect in Coordkit or in a backend, or the memory was used up",
+                    "A scheduled task failed. This is a defect in Coordkit or in a backend, or the memory was used"
+                            + " up. {}",
+                    RUNBOOK.see(),
                     e);
         }
     }

@@ -2,6 +2,7 @@ package io.coordkit.id.segment;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.Backoff;
+import io.coordkit.internal.Runbook;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -101,7 +102,11 @@ final class BackgroundFetch {
         } catch (CoordException e) {
             thrown = e;
         } catch (RuntimeException e) {
-            log.error("Ids '{}': the allocator has a defect and threw an unexpected exception", tag, e);
+            log.error(
+                    "Ids '{}': the allocator has a defect and threw an unexpected exception. {}",
+                    tag,
+                    Runbook.INTERNAL_TASK.see(),
+                    e);
             thrown = e;
         } finally {
             finish(fetched, thrown);

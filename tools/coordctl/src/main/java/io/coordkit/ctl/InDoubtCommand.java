@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.Detail;
 import io.coordkit.console.internal.PreparedSection;
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.internal.TxnDesk;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,6 +52,10 @@ final class InDoubtCommand implements Subcommand {
         failures.forEach(failure -> call.message(String.valueOf(failure.getMessage())));
         if (branches.isEmpty() && failures.isEmpty() && !call.printer().isJson()) {
             call.message(section.title() + ": none found");
+        }
+        if (!call.printer().isJson()
+                && branches.stream().anyMatch(branch -> !branch.row().trouble().isEmpty())) {
+            call.message(Runbook.PREPARED_BRANCH.see());
         }
         return failures.isEmpty() ? Exit.DONE : Exit.of(failures.get(0));
     }

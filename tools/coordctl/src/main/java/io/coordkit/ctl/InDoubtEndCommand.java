@@ -4,6 +4,7 @@ import io.coordkit.CoordException;
 import io.coordkit.console.internal.Result;
 import io.coordkit.console.internal.Result.Kind;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Secrets;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.internal.TxnCommands;
@@ -128,7 +129,10 @@ final class InDoubtEndCommand implements Subcommand {
                 Kind.DONE,
                 "is decided: " + ended + ". Branches in databases outside coordkit.two-phase.databases stay prepared"
                         + (logLost ? "" : ", and the log lists the transaction as unfinished until a coordinator runs")
-                        + (isStuck ? ". It still needs attention. See: " + TxnCommands.show(gid) : ""));
+                        + (isStuck
+                                ? ". It still needs attention. " + Runbook.TRANSACTION.see() + ", or run: "
+                                        + TxnCommands.show(gid)
+                                : ""));
     }
 
     private Result result(Kind kind, String text) {

@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.internal.LogAccess;
@@ -99,7 +100,7 @@ record PreparedDecisions(LogAccess log, String gid, String signature) {
         }
         if (foreign.stream().map(Prepared::deadline).distinct().count() > 1) {
             throw new Refusal("has branches of several runs or applications, and one decision may not fit all. End"
-                    + " them one by one as in docs/production/databases.md, 'Two-phase commit'");
+                    + " them one by one. " + Runbook.ENDING_BY_SQL.see());
         }
         Map<Prepared, Boolean> plan = new LinkedHashMap<>();
         for (Prepared branch : foreign) {
@@ -141,7 +142,7 @@ record PreparedDecisions(LogAccess log, String gid, String signature) {
                         .isPresent()) {
             throw new Refusal("may belong to this log. Name the database and the schema of its branch in"
                     + " coordkit.two-phase.databases, and make sure that this database answers. If its table"
-                    + " coordkit_xa_resource is lost too, see docs/production/databases.md, 'Two-phase commit'");
+                    + " coordkit_xa_resource is lost too, use SQL. " + Runbook.ENDING_BY_SQL.see());
         }
     }
 

@@ -76,7 +76,7 @@ final class Printer {
         }
         Detail detail = found.get();
         Map<String, Object> all = values(section, detail.row());
-        all.putAll(detail.facts());
+        all.putAll(isJson() ? detail.facts() : detail.factsWithRunbook());
         if (isJson()) {
             detail.parts()
                     .forEach(part -> all.put(

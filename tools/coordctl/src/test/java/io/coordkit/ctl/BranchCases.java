@@ -11,6 +11,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.ctl.TxnShop.Store;
+import io.coordkit.internal.Runbook;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
@@ -129,7 +130,10 @@ abstract class BranchCases {
 
     Ctl listed() {
         assertThat(values(ctl(kind + " ls --state attention -o json"), "id")).containsExactly("order/1");
-        return ctl(kind + " show order/1").expect(Exit.DONE);
+        Ctl shown = ctl(kind + " show order/1").expect(Exit.DONE);
+        assertThat(shown.out())
+                .contains(Runbook.ofBranch(kind.equals("outside")).see());
+        return shown;
     }
 
     /** Stops the listed call, and returns the advice that follows. */

@@ -133,7 +133,7 @@ class DoctorDatabasesTest {
                 .has("warning", "id_generator", "2147483647")
                 .has("problem", "coordkit_txn_coordinator", "UNLOGGED", "\"remedy\":\"Stop all processes")
                 .has("warning", "coordkit_txn_log", "ADD COLUMN traceparent")
-                .has("warning", "coordkit_txn_log", "need attention")
+                .has("warning", "coordkit_txn_log", "need attention", "#a-transaction-needs-attention")
                 .has("warning", "two-phase commit", "can prepare 1000");
     }
 

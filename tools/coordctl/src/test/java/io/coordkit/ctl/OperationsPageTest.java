@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands that {@code docs/production/coordctl.md} shows for what needs attention. */
+/** Runs the commands that {@code docs/production/runbook.md} shows for what needs attention. */
 class OperationsPageTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
@@ -30,8 +30,9 @@ class OperationsPageTest {
             shop.stuck(kit, "order-18", "bank");
             shop.down.clear();
 
-            assertThat(run("A transaction needs attention", file, text -> text))
-                    .allMatch(out -> out.contains("order-1"));
+            assertThat(run("### A transaction needs attention", file, text -> text))
+                    .allMatch(out -> out.contains("order-1"))
+                    .anyMatch(out -> out.contains("See docs/production/runbook.md#a-transaction-needs-attention"));
 
             TxnShop.awaitState(kit.tcc(), "order-17", TxnState.COMMITTED);
             assertThat(shop.done).contains("CONFIRM order-17 stock");
@@ -49,8 +50,8 @@ class OperationsPageTest {
             shop.blocked("b", "other");
             shop.down.retainAll(List.of("poison"));
 
-            run(
-                    "A saga needs attention",
+            List<String> sagas = run(
+                    "## Sagas",
                     config(folder, url, "sagas:\n    database"),
                     text -> text.replace(
                             "$REVISION",
@@ -60,11 +61,11 @@ class OperationsPageTest {
                                     .show("order-24")
                                     .orElseThrow()
                                     .revision()));
-            run(
-                    "A message is stuck",
-                    config(folder, url, "outbox:\n    database"),
-                    text -> text.replace("$ID", poison));
+            List<String> messages = run(
+                    "## Messages", config(folder, url, "outbox:\n    database"), text -> text.replace("$ID", poison));
 
+            assertThat(sagas).anyMatch(out -> out.contains("runbook.md#a-saga-needs-attention"));
+            assertThat(messages).anyMatch(out -> out.contains("runbook.md#a-message-is-stuck"));
             shop.awaitState("order-21", SagaState.COMPLETED);
             shop.awaitState("order-22", SagaState.COMPENSATED);
             shop.awaitState("order-23", SagaState.ABANDONED);
@@ -82,8 +83,9 @@ class OperationsPageTest {
 
     /** Runs the commands below a heading, and returns their outputs. */
     private static List<String> run(String heading, Path config, UnaryOperator<String> shell) throws IOException {
-        String page = Files.readString(Path.of("../../docs/production/coordctl.md"));
-        String section = page.split("\n## " + heading + "\n", -1)[1].split("\n## ", -1)[0];
+        String page = Files.readString(Path.of("../../docs/production/runbook.md"));
+        String level = heading.substring(0, heading.indexOf(' ') + 1);
+        String section = page.split("\n" + heading + "\n", -1)[1].split("\n" + level, -1)[0];
         List<String> outputs = section.lines()
                 .filter(line -> line.startsWith("coordctl "))
                 .map(command -> WORD.matcher(shell.apply(command))

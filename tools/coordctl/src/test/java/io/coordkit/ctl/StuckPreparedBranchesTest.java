@@ -132,7 +132,8 @@ class StuckPreparedBranchesTest {
 
     /** Uses the statements of the manual. */
     private static void commitByHand(Store store, String url, String gid) throws IOException, SQLException {
-        String manual = Files.readString(Path.of("../../docs/production/databases.md")).split("\n### Two-phase commit\n", -1)[1];
+        String manual = Files.readString(Path.of("../../docs/production/runbook.md"))
+                .split("\n### coordctl cannot end a prepared branch\n", -1)[1];
         if (store == Store.POSTGRESQL) {
             execute(url, "COMMIT PREPARED '" + find(url, manual.split("```(sql)?", -1)[1], "part_1", gid, "gid") + "'");
         } else {

@@ -45,6 +45,8 @@ class StuckTransactionsTest {
 
         assertThat(shop.listed("unfinished")).containsExactly("order");
         assertThat(shop.shown("order", "what to do")).contains("Otherwise start one");
+        assertThat(shop.ctl("txn", "show", "order").out()).contains("runbook.md#a-transaction-stays-unfinished");
+        assertThat(shop.ctl("txn", "show", "order", "-o", "json").out()).doesNotContain("runbook");
         assertAStartEndsIt();
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.function.Supplier;
@@ -143,11 +144,12 @@ final class BranchCompletion {
         if (reply instanceof BranchReply.Refused refused) {
             log.error(
                     "{} in database '{}' should have been {} like the rest of its transaction, but: {}. The databases"
-                            + " of the transaction may differ: compare their data and correct it by hand",
+                            + " of the transaction may differ: compare their data and correct it by hand. {}",
                     xid,
                     database,
                     commit ? "committed" : "rolled back",
-                    refused.reason());
+                    refused.reason(),
+                    Runbook.DIVERGENCE.see());
         } else {
             log.info(
                     "{} was in doubt in database '{}'. It is now {}, as its transaction log has decided. Coordinator"

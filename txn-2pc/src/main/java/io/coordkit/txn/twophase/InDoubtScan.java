@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.BackgroundLoop;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.InDoubt;
@@ -155,11 +156,12 @@ final class InDoubtScan {
                         "{} is prepared on the server of database '{}' and keeps its locks, although its deadline was"
                                 + " {}. This process cannot end it, because it belongs to another participant, or to"
                                 + " another log with the same name '{}'. Start the coordinators and participants that"
-                                + " use that log",
+                                + " use that log. {}",
                         xid,
                         database.name(),
                         xid.deadline(),
-                        xid.home()));
+                        xid.home(),
+                        Runbook.PREPARED_BRANCH.see()));
         overdue = now;
     }
 
@@ -177,13 +179,14 @@ final class InDoubtScan {
             if (warnings.isDue("log " + name)) {
                 log.warn(
                         "{} has been in doubt in database '{}' for {} and keeps its locks{}: {}. Retrying every {}."
-                                + " To list all branches in doubt, run: {}",
+                                + " {}. To list all branches in doubt, run: {}",
                         oldest,
                         database.name(),
                         Duration.ofSeconds(age(oldest).toSeconds()),
                         xids.size() == 1 ? "" : ", like " + (xids.size() - 1) + " more branches of the same log",
                         reasons.get(oldest),
                         pause,
+                        Runbook.PREPARED_BRANCH.see(),
                         TxnCommands.IN_DOUBT);
             }
         });

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.internal.TxnCommands;
@@ -143,12 +144,13 @@ final class ThreePhaseBranches implements AutoCloseable {
         log.error(
                 "{} {} by itself, because {} and no coordinator has answered for {}. Other participants may do the"
                         + " opposite. You need not act yet: another message reports the decision as soon as"
-                        + " transaction log '{}' can be reached",
+                        + " transaction log '{}' can be reached. {}",
                 name,
                 state == State.PRE_COMMITTED ? "commits" : "rolls back",
                 state == State.PRE_COMMITTED ? "all had voted yes" : "it does not know the other votes",
                 maxWait,
-                inquiry.origin().home());
+                inquiry.origin().home(),
+                Runbook.DIVERGENCE.see());
         contacts.remove(name);
         return own(state.alone());
     }
@@ -252,12 +254,13 @@ final class ThreePhaseBranches implements AutoCloseable {
         } else {
             log.error(
                     "{} had {} before it heard the decision, but its transaction is {}: the databases differ."
-                            + " Correct the data by hand,"
+                            + " {}. Correct the data by hand,"
                             + " then end its entry with 'coordctl txn force'. With the coordinator's settings,"
                             + " this lists the entry: {}",
                     name,
                     state == State.COMMITTED_ALONE ? "committed" : "rolled back",
                     commit ? "committed" : "aborted",
+                    Runbook.DIVERGENCE.see(),
                     TxnCommands.LIST_ATTENTION);
         }
     }

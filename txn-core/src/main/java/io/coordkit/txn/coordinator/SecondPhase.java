@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogContext;
+import io.coordkit.internal.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.core.internal.Divergences;
 import io.coordkit.txn.internal.BranchIdentity;
@@ -209,7 +210,7 @@ final class SecondPhase {
         }
         log.error(
                 "Transaction {} branch {} ({}): {} attempt {} was refused, {}: {}. The decision stands. Check the"
-                        + " participant's address, its guard row, and which coordinators are running. {}",
+                        + " participant's address, its guard row, and which coordinators are running. {}. {}",
                 transaction.gid(),
                 branch.id(),
                 branch.participant(),
@@ -217,7 +218,8 @@ final class SecondPhase {
                 attempt,
                 refused.code(),
                 refused.reason(),
-                next(attempt, delay));
+                next(attempt, delay),
+                Runbook.REFUSED_DECISION.see());
         repeat(branch, attempt, delay);
     }
 
@@ -231,13 +233,14 @@ final class SecondPhase {
         String problems = BranchProgress.note(progress.values());
         log.error(
                 "Transaction {} branch {} ({}): {} is given up after attempt {}: {}. The decision stands and is kept in"
-                        + " the log. {}",
+                        + " the log. {}. {}",
                 transaction.gid(),
                 branch.id(),
                 branch.participant(),
                 operation(),
                 attempt,
                 why,
+                (diverged.contains(branch.id()) ? Runbook.DIVERGENCE : Runbook.TRANSACTION).see(),
                 diverged.contains(branch.id())
                         ? "For the next steps, run: " + TxnCommands.show(transaction.gid())
                         : "Repair the participant, then run: " + TxnCommands.retry(transaction.gid()));
@@ -264,9 +267,10 @@ final class SecondPhase {
         } catch (RuntimeException e) { // may also be a defect in the log
             Duration delay = runtime.delay(failures);
             log.warn(
-                    "Transaction {}: the log could not mark it as needing attention, next attempt in {} ms",
+                    "Transaction {}: the log could not mark it as needing attention, next attempt in {} ms. {}",
                     transaction.gid(),
                     delay.toMillis(),
+                    Runbook.FAILING_COORDINATOR.see(),
                     e);
             runtime.threads()
                     .scheduler()

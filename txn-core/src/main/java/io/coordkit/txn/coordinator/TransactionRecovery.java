@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
@@ -92,17 +93,21 @@ final class TransactionRecovery {
                     .toList();
             if (!waiting.isEmpty()) {
                 log.warn(
-                        "Transactions in the log that need attention: {}. The oldest is '{}', decided at {}."
+                        "Transactions in the log that need attention: {}. The oldest is '{}', decided at {}. {}."
                                 + " '{}' lists them with what is wrong. Repair that, then retry each one. For the"
                                 + " oldest, run: {}",
                         waiting.size(),
                         waiting.get(0).gid(),
                         waiting.get(0).decided(),
+                        Runbook.TRANSACTION.see(),
                         TxnCommands.LIST_ATTENTION,
                         TxnCommands.retry(waiting.get(0).gid()));
             }
         } catch (RuntimeException e) { // the start continues even if this check fails
-            log.warn("Whether transactions need attention is unknown, because the log did not answer", e);
+            log.warn(
+                    "Whether transactions need attention is unknown, because the log did not answer. {}",
+                    Runbook.FAILING_COORDINATOR.see(),
+                    e);
         }
     }
 

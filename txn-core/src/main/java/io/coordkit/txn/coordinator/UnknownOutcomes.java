@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.LogUnavailableException;
@@ -150,7 +151,10 @@ final class UnknownOutcomes {
                                 runtime.log().decide(abort, TxnFacts.NONE.abortedBy(AbortCode.LOG_UNAVAILABLE, "")));
             } catch (UnreadableEntryException e) {
                 log.error(
-                        "Transaction {}: it stays unfinished until a version that can read it starts", abort.gid(), e);
+                        "Transaction {}: it stays unfinished until a version that can read it starts. {}",
+                        abort.gid(),
+                        Runbook.UNFINISHED_TRANSACTION.see(),
+                        e);
                 end();
                 return;
             } catch (RuntimeException e) { // may also be a defect in the log, but no transaction may be forgotten

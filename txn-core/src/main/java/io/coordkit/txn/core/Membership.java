@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
@@ -147,8 +148,9 @@ public final class Membership implements AutoCloseable {
                 replaced = true;
                 logger.error(
                         "Coordinator '{}' was started again elsewhere under the same name, so this one accepts no more"
-                                + " transactions. Give each coordinator its own name",
-                        coordinator());
+                                + " transactions. Give each coordinator its own name. {}",
+                        coordinator(),
+                        Runbook.FAILING_COORDINATOR.see());
                 logIsBack.run();
             }
         } catch (TxnException e) {

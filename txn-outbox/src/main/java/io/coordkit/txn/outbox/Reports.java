@@ -1,6 +1,7 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Secrets;
 import io.coordkit.internal.Throttle;
 import io.coordkit.outbox.internal.StoppedMessages;
@@ -52,12 +53,13 @@ final class Reports {
         if (failures.tryPass()) {
             log.warn(
                     "Message {} to '{}' failed in attempt {}: {}. It will be repeated, and later messages of its key"
-                            + " wait. {}. See: {}",
+                            + " wait. {}. {}, or run: {}",
                     stored.id(),
                     name,
                     attempt,
                     error,
                     advice,
+                    Runbook.MESSAGE.see(),
                     TxnCommands.message("show", stored.id()),
                     cause == null ? null : Secrets.hide(cause));
         } else {
@@ -102,10 +104,12 @@ final class Reports {
     void stopped(Stored stored) {
         parts.observer().on(new Events.MessageFailed(name, stored.id(), stored.failures() + 1, Deaths.ERROR));
         log.error(
-                "Message {} to '{}' needs attention: {}. It is not repeated, and later messages of its key wait. {}",
+                "Message {} to '{}' needs attention: {}. It is not repeated, and later messages of its key wait."
+                        + " {}. {}",
                 stored.id(),
                 name,
                 Deaths.ERROR,
+                Runbook.MESSAGE.see(),
                 StoppedMessages.advice(stored.id()));
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.saga.SagaRow.Attention;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.util.Optional;
@@ -22,10 +23,12 @@ record LateSuccess(SagaRow caller, boolean isCompensation) {
             engine.store.change(caller.id(), this::change).ifPresent(engine::changed);
         } catch (CoordException e) {
             log.error(
-                    "{}: {} has succeeded late, which could not be stored. If you have settled it, check it again: {}",
+                    "{}: {} has succeeded late, which could not be stored. If you have settled it, check it again:"
+                            + " {}. {}",
                     caller,
                     call(),
-                    LogText.brief(e));
+                    LogText.brief(e),
+                    Runbook.SAGA.see());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;
@@ -82,9 +83,10 @@ final class SagaReports {
             observer.on(new Finished(row, Duration.ofMillis(row.now() - row.start.startedMs())));
         } else if (row.needsAttention() && row.attention != change.before.attention) {
             log.error(
-                    "{} has stopped: {}. To see what to do, run: {}",
+                    "{} has stopped: {}. {}. To see what to do, run: {}",
                     row,
                     row.lastError,
+                    Runbook.SAGA.see(),
                     TxnCommands.saga("show", row.id()));
             observer.on(new NeedsAttention(row, row.lastError));
         }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
@@ -80,7 +81,8 @@ final class BranchAdvice {
                         + " given up, run with the coordinator's settings: " + TxnCommands.retry(branch.gid())
                 : "Start the participant with asks(...) for the log '" + branch.home()
                         + "', and a coordinator of that log. The branch then ends as the log says. If that log is"
-                        + " lost, compare the participants' data, and set coordkit.tcc.replaces as in docs/how-it-works/transaction-log.md";
+                        + " lost, compare the participants' data, and set coordkit.tcc.replaces. "
+                        + Runbook.LOST_LOG.see();
         return branch.canStop()
                 ? List.of(first, "If the call can never succeed, stop it: " + command(branch, "stop"))
                 : List.of(first);

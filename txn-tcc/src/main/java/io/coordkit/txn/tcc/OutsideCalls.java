@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
@@ -156,12 +157,13 @@ final class OutsideCalls<Q, R> {
     private static RefusedException attention(BranchCall call, BranchNotes notes) {
         String advice = BranchAdvice.refusal(BranchKey.of(call), notes.stop, true);
         log.error(
-                "{}, with the keys {} for the try, {} for the confirm and {} for the cancel, {}",
+                "{}, with the keys {} for the try, {} for the confirm and {} for the cancel, {} ({})",
                 call,
                 new OutsideCall(call, Operation.TRY, 0).key(),
                 new OutsideCall(call, Operation.CONFIRM, notes.generation).key(),
                 new OutsideCall(call, Operation.CANCEL, notes.generation).key(),
-                advice);
+                advice,
+                Runbook.OUTSIDE_BRANCH.see());
         return new RefusedException(Code.HEURISTIC, call + " " + advice);
     }
 }

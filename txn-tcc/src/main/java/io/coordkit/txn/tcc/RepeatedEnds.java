@@ -3,6 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.CoordException;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Secrets;
 import io.coordkit.internal.Suspects;
 import io.coordkit.internal.Threads;
@@ -134,9 +135,10 @@ final class RepeatedEnds {
         try {
             if (database.run(call, sql -> storeReturn(sql, call, failure))) {
                 log.error(
-                        "{} needs attention: it has failed {} times, and is still repeated. {}",
+                        "{} needs attention: it has failed {} times, and is still repeated. {}. {}",
                         call,
                         BranchNotes.FAILURES_FOR_ATTENTION,
+                        Runbook.ofBranch(layout.isOutside()).see(),
                         BranchKey.of(call).whatToDo(layout.isOutside()));
             }
         } catch (CoordException e) { // the next repeat in this process removes its id

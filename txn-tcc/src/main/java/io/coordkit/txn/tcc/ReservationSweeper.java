@@ -3,6 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.Lane;
 import io.coordkit.jdbc.internal.Repeats;
@@ -170,7 +171,10 @@ final class ReservationSweeper {
     private void tidy() {
         List<String> stopped = database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH));
         inDoubt.retainAll(stopped);
-        stopped.stream().filter(inDoubt::add).forEach(logger::error);
+        stopped.stream()
+                .filter(inDoubt::add)
+                .forEach(text -> logger.error(
+                        "{} ({})", text, Runbook.ofBranch(table.isOutside()).see()));
         PurgePace.Purged purged = pace.purge(
                 PURGE_PAUSE_IN_BACKLOG,
                 () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgePace.BATCH)));
@@ -202,12 +206,13 @@ final class ReservationSweeper {
         if (home == null) {
             logger.error(
                     "gid={} branch={}: this participant has no inquiry endpoint for log '{}', only for {}. The"
-                            + " reservation stays until you add asks(...) for that log. Next check in {} ms",
+                            + " reservation stays until you add asks(...) for that log. Next check in {} ms. {}",
                     reservation.gid(),
                     reservation.branch(),
                     reservation.origin().home(),
                     homes.keySet(),
-                    delay.toMillis());
+                    delay.toMillis(),
+                    Runbook.OPEN_RESERVATION.see());
             return;
         }
         home.ask(due.inquiry()).whenComplete((reply, failure) -> answered(due, attempt, delay, reply, failure));

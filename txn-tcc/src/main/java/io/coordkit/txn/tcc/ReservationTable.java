@@ -71,6 +71,10 @@ final class ReservationTable {
         return sql.update(update, call.gid(), call.branch());
     }
 
+    boolean isOutside() {
+        return layout.isOutside();
+    }
+
     /** The stopped branches, each as a message for operators. */
     List<String> inDoubt(Statements sql, int limit) throws SQLException {
         return sql.list(

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
@@ -57,7 +58,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
             });
         } catch (RuntimeException e) {
             String reason = call + " is refused, because its result cannot be stored: " + e.getMessage();
-            log.error("{}. Correct the try or its codec", reason, e);
+            log.error("{}. Correct the try or its codec. {}", reason, Runbook.APPLICATION_CODE.see(), e);
             throw new RefusedException(Code.UNSUPPORTED, reason);
         }
     }

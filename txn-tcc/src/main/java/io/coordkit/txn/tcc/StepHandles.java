@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.txn.core.ParsedSql;
 import io.coordkit.txn.spi.BranchCall;
@@ -88,8 +89,9 @@ final class StepHandles {
             } catch (RuntimeException | Error e) { // the application's code must not change the reply
                 log.error(
                         "{}: an action of afterCommit or afterRollback failed. The outcome stands. This action is not"
-                                + " repeated, and the later actions of its handle do not run",
+                                + " repeated, and the later actions of its handle do not run. {}",
                         call,
+                        Runbook.APPLICATION_CODE.see(),
                         e);
             }
         }

@@ -168,7 +168,8 @@ class TccCoordinatorTest {
             System.setErr(before);
         }
         assertThat(logged.toString(StandardCharsets.UTF_8))
-                .containsOnlyOnce("need attention: 2. The oldest is 'first'");
+                .containsOnlyOnce("need attention: 2. The oldest is 'first'")
+                .contains("See docs/production/runbook.md#a-transaction-needs-attention");
     }
 
     @Test

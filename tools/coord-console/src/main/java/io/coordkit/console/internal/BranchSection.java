@@ -131,7 +131,7 @@ public final class BranchSection implements Section {
 
     @Override
     public Optional<Detail> show(String id) {
-        return find(id).stream().findFirst().map(found -> BranchViews.detail(found.branch()));
+        return find(id).stream().findFirst().map(found -> BranchViews.detail(found.branch(), isOutside));
     }
 
     @Override

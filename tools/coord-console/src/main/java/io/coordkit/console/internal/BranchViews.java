@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.BranchDetails;
 import java.util.List;
 import java.util.Locale;
@@ -37,14 +38,15 @@ final class BranchViews {
                 branch.takesResult());
     }
 
-    static Detail detail(BranchDetails branch) {
+    static Detail detail(BranchDetails branch, boolean isOutside) {
         Cells facts = new Cells().put("last error", branch.lastError());
         branch.keys().forEach((name, key) -> facts.put("key of " + name, key));
         facts.put("revision", branch.revision());
         return new Detail(
                 row(branch),
                 facts.toMap(),
-                List.of(lines("history", "event", branch.history()), lines("what to do", "advice", branch.advice())));
+                List.of(lines("history", "event", branch.history()), lines("what to do", "advice", branch.advice())),
+                branch.problem().isEmpty() ? null : Runbook.ofBranch(isOutside));
     }
 
     private static Detail.Part lines(String name, String column, List<String> lines) {

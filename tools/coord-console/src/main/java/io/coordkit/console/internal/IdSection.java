@@ -2,6 +2,7 @@ package io.coordkit.console.internal;
 
 import io.coordkit.id.internal.IdView;
 import io.coordkit.internal.LockPages;
+import io.coordkit.internal.Runbook;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ record IdSection(String name, String title, List<String> columns, List<IdView> v
                 .flatMap(view -> rows.apply(view).stream())
                 .filter(row -> row.key().equals(key))
                 .findFirst()
-                .map(row -> new Detail(row, Map.of(), List.of()));
+                .map(row -> new Detail(row, Map.of(), List.of(), row.trouble().isEmpty() ? null : Runbook.IDS));
     }
 
     @Override

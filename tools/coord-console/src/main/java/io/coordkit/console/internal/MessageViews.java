@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Secrets;
 import io.coordkit.outbox.OutboxAdmin.Backlog;
 import io.coordkit.outbox.OutboxAdmin.Entry;
@@ -63,7 +64,8 @@ final class MessageViews {
                 .put("oldest", backlog.oldestAge());
         String trouble = backlog.blocked() == 0 && backlog.oldestAge().compareTo(StoppedMessages.LONG_WAIT) > 0
                 ? "Messages wait for more than " + StoppedMessages.LONG_WAIT.toMinutes()
-                        + " minutes, and none has failed. Check that a process delivers to this destination, and keeps up"
+                        + " minutes, and none has failed. Check that a process delivers to this destination, and keeps"
+                        + " up. " + Runbook.BACKLOG.see()
                 : "";
         return new Row(
                 backlog.destination(),
@@ -95,7 +97,11 @@ final class MessageViews {
                     .put("operator", skipped.who())
                     .put("reason", Secrets.hide(skipped.why()));
         }
-        return new Detail(row(message), facts.toMap(), List.of());
+        return new Detail(
+                row(message),
+                facts.toMap(),
+                List.of(),
+                isBlocked(message) ? Runbook.MESSAGE : message instanceof Waiting ? Runbook.BACKLOG : null);
     }
 
     private static boolean isStopped(Waiting message) {

@@ -1,6 +1,7 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
@@ -85,7 +86,11 @@ public final class PreparedSection implements Section {
             Map<String, Object> cells =
                     Map.of("gid", "(unknown)", "database", failure.getKey(), "what to do", "Restore the connection");
             String trouble = String.valueOf(failure.getValue().getMessage());
-            all.add(new Detail(new Row(failure.getKey(), "", cells, List.of(), trouble, null), Map.of(), List.of()));
+            all.add(new Detail(
+                    new Row(failure.getKey(), "", cells, List.of(), trouble, null),
+                    Map.of(),
+                    List.of(),
+                    Runbook.PREPARED_BRANCH));
         });
         all.sort(Comparator.comparing(detail -> position(detail.row())));
         all.addAll(branches);
@@ -171,7 +176,11 @@ public final class PreparedSection implements Section {
         Optional.ofNullable(branch.age()).ifPresent(age -> facts.put("known for", age));
         String key = branch.gid() + " " + branch.database() + " " + branch.branch();
         String trouble = verdict.needsOperator() ? "The branch keeps its locks, and no coordinator has ended it" : "";
-        return new Detail(new Row(key, verdict.log(), cells, List.of(), trouble, branch.deadline()), facts, List.of());
+        return new Detail(
+                new Row(key, verdict.log(), cells, List.of(), trouble, branch.deadline()),
+                facts,
+                List.of(),
+                Runbook.PREPARED_BRANCH);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Secrets;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
@@ -65,7 +66,7 @@ final class SagaViews {
         String trouble = version.withoutProcess() == 0
                 ? ""
                 : "No running process has registered version " + version.version()
-                        + " with the steps of its open sagas. Start one that has";
+                        + " with the steps of its open sagas. Start one that has. " + Runbook.UNFINISHED_SAGA.see();
         return new Row(version.name() + " " + version.version(), "", cells.toMap(), List.of(), trouble, null);
     }
 
@@ -120,7 +121,8 @@ final class SagaViews {
                         new Detail.Part(
                                 "changes",
                                 OF_CHANGES,
-                                saga.changes().stream().map(SagaViews::change).toList())));
+                                saga.changes().stream().map(SagaViews::change).toList())),
+                saga.needsAttention() ? Runbook.SAGA : saga.state().isFinished() ? null : Runbook.UNFINISHED_SAGA);
     }
 
     private static Map<String, Object> step(SagaDetails saga, SagaDetails.Step step) {

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Secrets;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
@@ -132,7 +133,20 @@ final class TxnViews {
         return new Detail(
                 row(entry, now),
                 facts,
-                List.of(new Detail.Part("branches", progress.isPresent() ? LIVE : STORED, branches)));
+                List.of(new Detail.Part("branches", progress.isPresent() ? LIVE : STORED, branches)),
+                status.state().isFinished() ? null : runbook(entry));
+    }
+
+    private static Runbook runbook(TxnEntry entry) {
+        if (isReport(entry)) {
+            return Runbook.DIVERGENCE;
+        }
+        if (!entry.isMarked() || !entry.unreadable().isEmpty()) {
+            return Runbook.UNFINISHED_TRANSACTION;
+        }
+        String note = entry.status().note();
+        boolean isRefused = note.contains(Code.HEURISTIC + ": ") || note.contains(Code.WRONG_STATE + ": ");
+        return isRefused ? Runbook.REFUSED_DECISION : Runbook.TRANSACTION;
     }
 
     private static Map<String, Object> branch(

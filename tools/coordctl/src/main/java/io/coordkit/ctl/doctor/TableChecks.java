@@ -2,6 +2,7 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.ctl.doctor.Store.Use;
 import io.coordkit.ctl.schema.Scripts;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.Statements;
@@ -30,26 +31,33 @@ final class TableChecks {
             List.of("id_ticket_tag", "coordkit_worker_lease", "coordkit_txn_coordinator");
 
     /** The rows of a table that need an operator. {@code NOW} stands for the database's time. */
-    private record Alert(String condition, String text, String remedy) {}
+    private record Alert(String condition, String text, String remedy, Runbook entry) {}
 
     private static final Map<String, Alert> ALERTS = Map.of(
             "coordkit_txn_log",
             new Alert(
                     "state IN (1, 2) AND attention = 1",
                     "Transactions need attention",
-                    "Run coordctl txn ls --state attention"),
+                    "Run coordctl txn ls --state attention",
+                    Runbook.TRANSACTION),
             TCC_GUARD,
             new Alert(
                     "due_ms IS NOT NULL AND updated_ms < NOW - 300000",
                     "Reservations are open for more than 5 minutes",
-                    "Start the coordinators of their logs, and check the participant's address of each log"),
+                    "Start the coordinators of their logs, and check the participant's address of each log",
+                    Runbook.OPEN_RESERVATION),
             "coordkit_saga",
-            new Alert("attention_ms IS NOT NULL", "Sagas need attention", "Run coordctl saga ls --state attention"),
+            new Alert(
+                    "attention_ms IS NOT NULL",
+                    "Sagas need attention",
+                    "Run coordctl saga ls --state attention",
+                    Runbook.SAGA),
             "coordkit_outbox",
             new Alert(
                     "created_ms < NOW - 300000",
                     "Messages wait for more than 5 minutes",
-                    "Run coordctl message backlog"));
+                    "Run coordctl message backlog",
+                    Runbook.BACKLOG));
 
     private final Store store;
     private final Checklist list;
@@ -137,7 +145,7 @@ final class TableChecks {
                                 "SELECT 1 FROM " + table + " WHERE "
                                         + alert.condition().replace("NOW", dialect.nowMillis()) + " LIMIT 1")
                         .isPresent()) {
-            list.warn(alert.text(), alert.remedy());
+            list.warn(alert.text(), alert.remedy() + ". " + alert.entry().see());
         }
         if (!KEPT.contains(name)) {
             right("DELETE FROM " + table, table).ifPresent(remedy -> list.warn("Old rows cannot be deleted", remedy));

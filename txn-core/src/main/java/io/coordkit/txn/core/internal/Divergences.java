@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.StuckTransactions;
@@ -83,7 +84,7 @@ public final class Divergences {
                 List.of(new TxnBranch(branch, NOBODY, Payload.of(new byte[0]))));
         if (!log.decide(entry, TxnFacts.NONE.ofKind("two-phase")).state().isFinished()) {
             log.needAttention(own, text);
-            logger.error("{}", text);
+            logger.error("{} ({})", text, Runbook.DIVERGENCE.see());
         }
     }
 

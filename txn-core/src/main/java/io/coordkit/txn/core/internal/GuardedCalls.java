@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.NoConnectionException;
@@ -82,7 +83,8 @@ public final class GuardedCalls {
             if (e instanceof RefusedException || forbidden.isEmpty()) {
                 throw e;
             }
-            logger.error("{} failed, because {}{}", call, FORBIDDEN, forbidden.get(), e);
+            logger.error(
+                    "{} failed, because {}{}. {}", call, FORBIDDEN, forbidden.get(), Runbook.APPLICATION_CODE.see(), e);
             throw new RefusedException(BranchReply.Code.UNSUPPORTED, FORBIDDEN + forbidden.get());
         }
     }

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.jdbc.internal.Session;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -103,7 +104,10 @@ final class TransactionEnd {
             try {
                 action.run();
             } catch (RuntimeException e) {
-                log.error("An action after the end of a transaction failed. The transaction's outcome stands", e);
+                log.error(
+                        "An action after the end of a transaction failed. The transaction's outcome stands. {}",
+                        Runbook.APPLICATION_CODE.see(),
+                        e);
             }
         }
     }

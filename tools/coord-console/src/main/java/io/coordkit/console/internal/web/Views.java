@@ -116,7 +116,7 @@ final class Views {
     }
 
     static Map<String, Object> detail(Section section, Detail detail) {
-        List<List<Object>> facts = detail.facts().entrySet().stream()
+        List<List<Object>> facts = detail.factsWithRunbook().entrySet().stream()
                 .map(fact -> List.of(fact.getKey(), value(fact.getValue())))
                 .toList();
         return Map.of(

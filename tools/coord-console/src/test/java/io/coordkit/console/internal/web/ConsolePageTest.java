@@ -139,6 +139,7 @@ class ConsolePageTest extends InBrowser {
             actWithoutResult("Stop the call", "to check");
 
             browser.await("#detail", "action of step 'charge'");
+            browser.await("#detail", "See docs/production/runbook.md#a-saga-needs-attention");
             click("#view button", "It took effect");
             browser.press("found at the provider", Keys.TAB, MARKUP);
             pictures("console-settle", 800);

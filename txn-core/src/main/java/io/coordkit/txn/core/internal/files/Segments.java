@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.files;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.txn.core.internal.files.LogChange.Chain;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -127,8 +128,9 @@ public final class Segments {
                 isUsageKnown = false;
                 logger.error(
                         "The transaction log in {} had too little memory. Until this process restarts, the log removes"
-                                + " no old files and needs more and more disk space. Restart the process soon",
-                        disk.place());
+                                + " no old files and needs more and more disk space. Restart the process soon. {}",
+                        disk.place(),
+                        Runbook.INTERNAL_TASK.see());
             }
         }
     }

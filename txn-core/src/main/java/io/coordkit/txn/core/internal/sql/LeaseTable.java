@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.Statements;
@@ -168,7 +169,10 @@ public final class LeaseTable {
                     was.deadline(),
                     was.branches()));
         } catch (UnreadableEntryException e) {
-            logger.error("A transaction stays unfinished until a version that can read it starts", e);
+            logger.error(
+                    "A transaction stays unfinished until a version that can read it starts. {}",
+                    Runbook.UNFINISHED_TRANSACTION.see(),
+                    e);
             return Optional.empty();
         }
     }
