@@ -1,7 +1,7 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check test conformance soak faults bench coordctl format javadoc release
+.PHONY: help demo compose-demo check test conformance soak faults bench coordctl format docs javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -13,11 +13,8 @@ demo: ## run the order-checkout sample without external servers, and kill a serv
 compose-demo: ## run the sample in containers, with MySQL, Redis and etcd
 	scripts/compose-demo
 
-# The sample's runs and the projects outside the build start their own servers. The first pattern is Surefire's default.
-check: ## run the linter and all tests that need no server; MODULE=lock-redis checks one module
-	unset CI; scripts/run-tests --lint $(MODULE) -Dcoordkit.servers=none -DskipITs \
-		-Dsurefire.excludes='**/*$$*,**/samples/checkout/*,**/samples/scenarios/*'
-	@echo "Only make test runs the tests with servers, the whole sample, and the projects outside the build"
+check: ## lint the changed modules, and run the quick tests that need no server; MODULE=lock-redis checks one module
+	scripts/check $(MODULE)
 
 test: ## run the linter and all tests on one server of each kind; MODULE=lock-redis runs those of one module
 	scripts/install-test-servers
@@ -48,6 +45,9 @@ bench: ## run the benchmarks; BENCH=regex selects some
 coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/production/coordctl.md
 	$(MVN) -q -Dmaven.test.skip=true -pl tools/coordctl -am package
 	@echo "Unpack tools/coordctl/target/coordctl.zip, and run coordctl/bin/coordctl --help"
+
+docs: javadoc ## build the manual as a site in target/site, with search and the Javadoc; needs Material for MkDocs
+	scripts/site/build
 
 javadoc: ## write the API reference of all library modules to target/reports/apidocs
 	$(MVN) -q -Dmaven.test.skip=true -pl '!samples,!tools/coordctl' package javadoc:aggregate
