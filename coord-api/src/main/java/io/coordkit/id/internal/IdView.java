@@ -26,8 +26,8 @@ public interface IdView extends AutoCloseable {
         IdView view();
     }
 
-    /** The bits of Snowflake ids, and the times that they can contain. */
-    record Layout(String bits, int workers, Instant epoch, Instant usedUpAt) {}
+    /** The bits of Snowflake ids, and the time at which they are used up. */
+    record Layout(String bits, Instant usedUpAt) {}
 
     /**
      * The ids that a running generator has fetched but not issued.

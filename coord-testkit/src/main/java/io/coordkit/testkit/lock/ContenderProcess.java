@@ -39,10 +39,6 @@ final class ContenderProcess implements AutoCloseable {
         return process.pid();
     }
 
-    boolean isAlive() {
-        return process.isAlive();
-    }
-
     /** Tells the process to keep the lock that it gets next. */
     void stay() {
         try {

@@ -24,7 +24,7 @@ record SnowflakeView(
     @Override
     public Optional<Layout> layout() {
         SnowflakeLayout bits = options.layout();
-        return Optional.of(new Layout(bits.toString(), bits.workers(), options.epoch(), options.expiresAt()));
+        return Optional.of(new Layout(bits.toString(), options.expiresAt()));
     }
 
     @Override

@@ -28,10 +28,6 @@ final class Link {
         isCut = false;
     }
 
-    boolean isCut() {
-        return isCut;
-    }
-
     /** The participant, as the coordinator reaches it. */
     BranchEndpoint toParticipant(BranchEndpoint participant) {
         return call -> isCut ? lost() : participant.call(call).thenCompose(reply -> answer(call, reply));

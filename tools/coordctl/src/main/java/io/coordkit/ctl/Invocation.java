@@ -51,11 +51,6 @@ final class Invocation implements AutoCloseable {
         terminal.message(text);
     }
 
-    /** Returns the environment variables. */
-    Map<String, String> variables() {
-        return variables;
-    }
-
     /** Returns the name that is recorded with actions. */
     String operator() {
         return Optional.ofNullable(options.operator)

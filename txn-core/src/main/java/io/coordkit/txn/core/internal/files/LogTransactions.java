@@ -34,10 +34,6 @@ public final class LogTransactions {
         return joined;
     }
 
-    public Optional<CoordinatorLease> renew(String coordinator, Duration lease) {
-        return leases.renew(coordinator, lease);
-    }
-
     public TxnRecord decide(TxnProposal proposal, TxnFacts facts) {
         Optional<LogEntry> existing = state.find(proposal.gid());
         if (existing.isPresent()) {
