@@ -1,7 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +78,7 @@ public abstract class CoordException extends RuntimeException {
 
     /** Creates an exception of the given kind. */
     protected CoordException(Kind kind, String message, @Nullable Throwable cause) {
-        super(LogText.line(Secrets.hide(message)), cause == null ? null : Secrets.hide(cause));
+        super(LogText.line(SecretMasking.hide(message)), cause == null ? null : SecretMasking.hide(cause));
         this.kind = kind;
     }
 

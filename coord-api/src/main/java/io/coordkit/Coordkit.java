@@ -2,7 +2,7 @@ package io.coordkit;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.Modules;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.OpenParts;
 import io.coordkit.internal.Stores;
 import io.coordkit.lock.LockClient;
@@ -72,16 +72,16 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      *     numbers are taken
      */
     public static Coordkit open(CoordkitConfig config, CoordObserver observer) {
-        Modules.requireOneVersion();
+        ModuleVersions.requireOneVersion();
         Builder builder = builder();
         Settings settings = config.settings();
         try {
             Stores stores = Stores.of(settings);
-            Parts.open(settings, observer.guarded(), builder, stores);
+            PartOpener.open(settings, observer.guarded(), builder, stores);
             settings.refuseUnread();
             return stores.keptFor(builder.build());
         } catch (RuntimeException e) {
-            Parts.closeAll(builder.opened);
+            PartOpener.closeAll(builder.opened);
             throw e;
         }
     }
@@ -216,7 +216,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      *     last errors
      */
     public void awaitIdle(Duration limit) throws InterruptedException {
-        OpenWork.await(parts::open, limit);
+        UnfinishedWork.await(parts::open, limit);
     }
 
     /** Internal: lets the console find the open parts. Applications should not call this method. */

@@ -1,12 +1,12 @@
 package io.coordkit;
 
-import io.coordkit.internal.Modules;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.Saga;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.internal.Transport;
+import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.TxnNames;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * #kit}.
  */
 public final class CoordkitSetup {
-    private final Declarations declared;
+    private final SetupDeclarations declared;
     private volatile @Nullable Coordkit kit;
 
     CoordkitSetup(DataSource database) {
-        declared = new Declarations(Objects.requireNonNull(database, "database"));
+        declared = new SetupDeclarations(Objects.requireNonNull(database, "database"));
     }
 
     /**
@@ -60,7 +60,7 @@ public final class CoordkitSetup {
      * @param access has the secret that the other service requires
      */
     public CoordkitSetup participant(ParticipantType<?, ?> type, String url, ServiceAccess access) {
-        unopened().addRemote(type.name(), new Declarations.Remote(url, access.shared));
+        unopened().addRemote(type.name(), new SetupDeclarations.Remote(url, access.shared));
         return this;
     }
 
@@ -81,7 +81,7 @@ public final class CoordkitSetup {
      * serves} the name. The URL and the access are as for a participant.
      */
     public CoordkitSetup destination(String name, String url, ServiceAccess access) {
-        unopened().addRemoteDestination(name, new Declarations.Remote(url, access.shared));
+        unopened().addRemoteDestination(name, new SetupDeclarations.Remote(url, access.shared));
         return this;
     }
 
@@ -112,7 +112,7 @@ public final class CoordkitSetup {
      * @param access has the secret that it requires
      */
     public CoordkitSetup asks(String name, String url, ServiceAccess access) {
-        unopened().addAsked(TxnNames.home(name), new Declarations.Remote(url, access.shared));
+        unopened().addAsked(TxnNames.home(name), new SetupDeclarations.Remote(url, access.shared));
         return this;
     }
 
@@ -133,7 +133,7 @@ public final class CoordkitSetup {
      * @param access an {@code HttpAccess} for HTTP, or an {@code Access} for gRPC
      */
     public CoordkitSetup listen(InetSocketAddress address, ServiceAccess access) {
-        unopened().listen(new Transport.Listening(address, access, null));
+        unopened().listen(new TransportProvider.Listening(address, access, null));
         return this;
     }
 
@@ -146,7 +146,9 @@ public final class CoordkitSetup {
      */
     public CoordkitSetup listen(
             InetSocketAddress address, ServiceAccess access, Path certificate, Path key, @Nullable Path clientCa) {
-        unopened().listen(new Transport.Listening(address, access, new Transport.Tls(certificate, key, clientCa)));
+        unopened()
+                .listen(new TransportProvider.Listening(
+                        address, access, new TransportProvider.Tls(certificate, key, clientCa)));
         return this;
     }
 
@@ -184,7 +186,7 @@ public final class CoordkitSetup {
      * @throws BackendUnreachableException if a store does not answer
      */
     public Coordkit open() {
-        Modules.requireOneVersion();
+        ModuleVersions.requireOneVersion();
         PartsOnDatabase parts = new PartsOnDatabase(unopened());
         Coordkit opening = parts.stores().keptFor(new Coordkit(parts));
         kit = opening;
@@ -212,7 +214,7 @@ public final class CoordkitSetup {
         return opened;
     }
 
-    private Declarations unopened() {
+    private SetupDeclarations unopened() {
         if (kit != null) {
             throw new IllegalStateException("This setup has opened its kit already. Begin again with Coordkit.on");
         }

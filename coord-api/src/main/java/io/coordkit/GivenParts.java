@@ -40,6 +40,6 @@ record GivenParts(Map<Class<?>, Object> parts, Map<String, IdGenerator> generato
 
     @Override
     public void close() {
-        Parts.closeAll(own);
+        PartOpener.closeAll(own);
     }
 }

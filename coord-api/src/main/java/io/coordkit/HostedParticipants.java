@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 
 /** The participants in the process of a kit from {@link Coordkit#on}, and the logs that they ask. Thread-safe. */
 final class HostedParticipants {
-    private final Declarations declared;
+    private final SetupDeclarations declared;
     private final Settings settings;
     private final String home;
     private final Map<String, Settings> askedLogs;
@@ -26,7 +26,7 @@ final class HostedParticipants {
     /** An answer runs a step, which may open the coordinator or the sagas. These need all participants, so none asks before. */
     private final CompletableFuture<Boolean> allOpen = new CompletableFuture<>();
 
-    HostedParticipants(Declarations declared, PartSettings partSettings) {
+    HostedParticipants(SetupDeclarations declared, PartSettings partSettings) {
         this.declared = declared;
         settings = partSettings.participants();
         home = partSettings.home();
@@ -97,6 +97,6 @@ final class HostedParticipants {
 
     void close() {
         allOpen.cancel(false);
-        Parts.closeAll(opened);
+        PartOpener.closeAll(opened);
     }
 }

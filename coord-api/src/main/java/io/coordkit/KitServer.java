@@ -1,11 +1,11 @@
 package io.coordkit;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.txn.internal.Transport;
+import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
 final class KitServer implements WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
 
-    private final Declarations declared;
+    private final SetupDeclarations declared;
     private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
-    private volatile Transport.@Nullable Server server;
+    private volatile TransportProvider.@Nullable Server server;
 
     /** @param isAsked whether participants in other processes may ask this service for outcomes */
-    KitServer(Declarations declared, boolean isAsked) {
+    KitServer(SetupDeclarations declared, boolean isAsked) {
         this.declared = declared;
         boolean serves = !declared.served.isEmpty() || !declared.servedDestinations.isEmpty();
         if (declared.listening == null && serves) {
@@ -47,16 +47,16 @@ final class KitServer implements WorkGate.Owner {
     }
 
     void start(HostedParticipants participants, Map<String, InquiryEndpoint> logs) {
-        Transport.Listening listening = declared.listening;
+        TransportProvider.Listening listening = declared.listening;
         if (listening == null) {
             return;
         }
         Map<String, Destination> destinations = new TreeMap<>();
         declared.servedDestinations.forEach((name, code) -> destinations.put(name, behindGate(name, code)));
-        Transport.Served served = new Transport.Served(
+        TransportProvider.Served served = new TransportProvider.Served(
                 participants.served(BranchEndpoint.class), participants.served(SagaEndpoint.class), destinations, logs);
         try {
-            Transport.Server started = listen(listening, served);
+            TransportProvider.Server started = listen(listening, served);
             server = started;
             log.info(
                     "Listening on port {} for the participants {}, the destinations {} and questions to the logs {}",
@@ -72,10 +72,12 @@ final class KitServer implements WorkGate.Owner {
         }
     }
 
-    private static Transport.Server listen(Transport.Listening listening, Transport.Served served) throws IOException {
+    private static TransportProvider.Server listen(
+            TransportProvider.Listening listening, TransportProvider.Served served) throws IOException {
         for (BranchEndpointProvider provider : ServiceLoader.load(BranchEndpointProvider.class)) {
-            Optional<Transport.Server> started =
-                    provider instanceof Transport transport ? transport.listen(listening, served) : Optional.empty();
+            Optional<TransportProvider.Server> started = provider instanceof TransportProvider transport
+                    ? transport.listen(listening, served)
+                    : Optional.empty();
             if (started.isPresent()) {
                 return started.get();
             }
@@ -86,7 +88,7 @@ final class KitServer implements WorkGate.Owner {
 
     /** So the kit's close waits for a running delivery before it closes the parts that the delivery uses. */
     private Destination behindGate(String name, Destination code) {
-        Framework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
+        ApplicationFramework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
         return message -> gate.enter().run(() -> {
             code.deliver(message);
             WorkGate.requireNotExpired();
@@ -95,7 +97,7 @@ final class KitServer implements WorkGate.Owner {
     }
 
     OptionalInt port() {
-        Transport.Server started = server;
+        TransportProvider.Server started = server;
         return started == null ? OptionalInt.empty() : OptionalInt.of(started.port());
     }
 
@@ -105,6 +107,6 @@ final class KitServer implements WorkGate.Owner {
     }
 
     void close() {
-        Optional.ofNullable(server).ifPresent(Transport.Server::close);
+        Optional.ofNullable(server).ifPresent(TransportProvider.Server::close);
     }
 }

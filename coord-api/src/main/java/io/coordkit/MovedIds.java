@@ -1,7 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.config.Settings;
-import io.coordkit.config.internal.Nearest;
+import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
@@ -18,7 +18,7 @@ final class MovedIds {
     static void refuseRepeats(String tag, CoordkitConfig config) {
         Settings ids = settings(tag, config);
         String store = ids.text("store").or(() -> ids.text("jdbc-url")).orElse(PartSettings.DATABASE);
-        if (!Nearest.plain(ids.requireText("type")).equals(IdView.SEGMENT)
+        if (!SpellingSuggestion.plain(ids.requireText("type")).equals(IdView.SEGMENT)
                 || ids.text("floor").orElse(store).equals(PartSettings.DATABASE)) {
             return;
         }
@@ -51,6 +51,6 @@ final class MovedIds {
 
     private static Settings settings(String tag, CoordkitConfig config) {
         Settings all = config.settings();
-        return all.below("ids").below(tag).withDefaults(Parts.shared(all));
+        return all.below("ids").below(tag).withDefaults(PartOpener.shared(all));
     }
 }

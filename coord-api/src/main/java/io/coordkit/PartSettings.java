@@ -1,7 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.config.Settings;
-import io.coordkit.config.internal.Nearest;
+import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.internal.HiddenClients;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Stores;
@@ -25,11 +25,11 @@ final class PartSettings {
     private static final List<String> PARTS =
             List.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "participants");
 
-    private final Declarations declared;
+    private final SetupDeclarations declared;
     private final Map<String, Object> given;
     private final Map<String, Object> clients;
 
-    PartSettings(Declarations declared, Stores stores) {
+    PartSettings(SetupDeclarations declared, Stores stores) {
         this.declared = declared;
         given = declared.config.values();
         clients = new HashMap<>(declared.config.clients());
@@ -71,7 +71,7 @@ final class PartSettings {
     Settings participants() {
         Settings participants = all().below("participants");
         participants.refuseNamesOtherThan(Set.of("threads", "reservation-ttl", "retention", "schema", "logs"));
-        return participants.withDefaults(Parts.shared(all()));
+        return participants.withDefaults(PartOpener.shared(all()));
     }
 
     /** Returns the settings of each log that served participants ask, by its name. */
@@ -96,10 +96,10 @@ final class PartSettings {
     }
 
     CoordkitConfig ids(String tag) {
-        Part ids = new Part("ids." + Declarations.partOfAKey("tag", tag));
+        Part ids = new Part("ids." + SetupDeclarations.partOfAKey("tag", tag));
         Settings own = all().below("ids").below(tag);
         ids.values.putIfAbsent(ids.start + "type", "segment");
-        return switch (Nearest.plain(own.text("type").orElse("segment"))) {
+        return switch (SpellingSuggestion.plain(own.text("type").orElse("segment"))) {
             case "snowflake" -> ids.onDatabase("worker-store", "worker").config();
             case "segment" -> (isRedis(own) ? ids.onDatabase("floor") : ids.onDatabase("store", "jdbc-url")).config();
             default -> ids.config();
@@ -123,7 +123,7 @@ final class PartSettings {
     }
 
     CoordkitConfig sagas(Map<String, ?> own) {
-        Map<String, Declarations.Remote> remotes = new TreeMap<>(declared.remotes);
+        Map<String, SetupDeclarations.Remote> remotes = new TreeMap<>(declared.remotes);
         remotes.keySet().removeIf(name -> !declared.isCalledBySaga(name));
         return new Part("sagas")
                 .onDatabase("database")
@@ -138,8 +138,8 @@ final class PartSettings {
         return tcc.config();
     }
 
-    Map<String, Declarations.Remote> remotesOfTcc() {
-        Map<String, Declarations.Remote> remotes = new TreeMap<>(declared.remotes);
+    Map<String, SetupDeclarations.Remote> remotesOfTcc() {
+        Map<String, SetupDeclarations.Remote> remotes = new TreeMap<>(declared.remotes);
         remotes.keySet().removeIf(declared::isCalledBySaga);
         return remotes;
     }
@@ -178,7 +178,7 @@ final class PartSettings {
             return this;
         }
 
-        Part withServices(String kind, Map<String, ?> own, Map<String, Declarations.Remote> remotes) {
+        Part withServices(String kind, Map<String, ?> own, Map<String, SetupDeclarations.Remote> remotes) {
             Map<String, String> addresses = new TreeMap<>();
             own.forEach((name, endpoint) -> {
                 String client = "participant-" + addresses.size(); // a participant's name may contain any character

@@ -2,7 +2,7 @@ package io.coordkit;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdTags;
-import io.coordkit.internal.OpenedLater;
+import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
@@ -35,7 +35,7 @@ final class PartsOnDatabase implements KitParts {
     private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
     private static final Duration SLOW_OPENING = Duration.ofSeconds(5);
 
-    private final Declarations declared;
+    private final SetupDeclarations declared;
     private final Stores stores = new Stores();
     private final Threads threads = Threads.ofOpener();
     private final PartSettings settings;
@@ -43,7 +43,7 @@ final class PartsOnDatabase implements KitParts {
     private final KitServer server;
 
     /** By the interface of a part, or by the tag of a generator. */
-    private final Map<Object, OpenedLater<Coordkit>> slots = new ConcurrentHashMap<>();
+    private final Map<Object, LazyStoreConnection<Coordkit>> slots = new ConcurrentHashMap<>();
 
     /** The parts with the same keys, once they are open. Reading them takes no lock. */
     private final Map<Object, Coordkit> opened = new ConcurrentHashMap<>();
@@ -52,7 +52,7 @@ final class PartsOnDatabase implements KitParts {
     private volatile boolean isStarted;
     private volatile boolean opensNothing;
 
-    PartsOnDatabase(Declarations declared) {
+    PartsOnDatabase(SetupDeclarations declared) {
         this.declared = declared;
         settings = new PartSettings(declared, stores);
         settings.refuseUnknownParts();
@@ -159,7 +159,7 @@ final class PartsOnDatabase implements KitParts {
                 warnIfSlow(key, Duration.ofNanos(System.nanoTime() - start));
             }
         };
-        return slots.computeIfAbsent(key, absent -> new OpenedLater<>(once, Coordkit::close))
+        return slots.computeIfAbsent(key, absent -> new LazyStoreConnection<>(once, Coordkit::close))
                 .get();
     }
 
@@ -208,7 +208,7 @@ final class PartsOnDatabase implements KitParts {
 
     private void close(List<?> keys) {
         for (Object key : keys) {
-            OpenedLater<Coordkit> slot = slots.get(key);
+            LazyStoreConnection<Coordkit> slot = slots.get(key);
             if (slot != null) {
                 slot.close();
             }

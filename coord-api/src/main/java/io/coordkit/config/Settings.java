@@ -1,8 +1,8 @@
 package io.coordkit.config;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.internal.Durations;
-import io.coordkit.config.internal.Nearest;
+import io.coordkit.config.internal.DurationParser;
+import io.coordkit.config.internal.SpellingSuggestion;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Arrays;
@@ -160,7 +160,7 @@ public final class Settings {
 
     private String misspelt(String key) {
         return values.keySet().stream()
-                .filter(given -> !read.contains(given) && Nearest.isMisspelling(given, key))
+                .filter(given -> !read.contains(given) && SpellingSuggestion.isMisspelling(given, key))
                 .findFirst()
                 .map(given -> ". Is " + prefix + given + " misspelt?")
                 .orElse("");
@@ -176,7 +176,7 @@ public final class Settings {
         return parsed(
                 key,
                 "a duration such as 30s, 5m, 500ms or PT30S",
-                value -> Durations.withUnit(value).orElseThrow(() -> new IllegalArgumentException("no duration")));
+                value -> DurationParser.withUnit(value).orElseThrow(() -> new IllegalArgumentException("no duration")));
     }
 
     /**
@@ -224,7 +224,7 @@ public final class Settings {
      *     similar one
      */
     public <E extends Enum<E>> Optional<E> choice(String key, Class<E> type) {
-        return choice(key, Arrays.asList(type.getEnumConstants()), value -> Nearest.plain(value.name()));
+        return choice(key, Arrays.asList(type.getEnumConstants()), value -> SpellingSuggestion.plain(value.name()));
     }
 
     /**
@@ -255,12 +255,12 @@ public final class Settings {
 
     private <T> T chosen(String key, String text, Collection<T> choices, Function<T, String> name) {
         return choices.stream()
-                .filter(choice -> Nearest.plain(name.apply(choice)).equals(Nearest.plain(text)))
+                .filter(choice -> SpellingSuggestion.plain(name.apply(choice)).equals(SpellingSuggestion.plain(text)))
                 .findFirst()
                 .orElseThrow(() -> {
                     List<String> names = choices.stream().map(name).toList();
                     return new ConfigurationException(prefix + key + " must be one of " + String.join(", ", names)
-                            + ", was '" + text + "'" + Nearest.hint(text, names));
+                            + ", was '" + text + "'" + SpellingSuggestion.hint(text, names));
                 });
     }
 
@@ -319,10 +319,10 @@ public final class Settings {
      */
     private String nearest(String key, Set<String> known) {
         int dot = key.indexOf('.');
-        return Nearest.to(key, known)
+        return SpellingSuggestion.to(key, known)
                 .or(() -> dot < 0
                         ? Optional.empty()
-                        : Nearest.to(key.substring(0, dot), known).map(name -> name + key.substring(dot)))
+                        : SpellingSuggestion.to(key.substring(0, dot), known).map(name -> name + key.substring(dot)))
                 .map(name -> " (did you mean " + prefix + name + "?)")
                 .orElse("");
     }

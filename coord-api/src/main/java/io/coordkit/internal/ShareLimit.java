@@ -3,7 +3,7 @@ package io.coordkit.internal;
 import java.util.function.IntSupplier;
 
 /**
- * How many calls may run at once under {@link Shares}. Immutable.
+ * How many calls may run at once under {@link FairShares}. Immutable.
  *
  * @param shared the places that every kind of work may take
  * @param reserved further places, for kinds that run few calls

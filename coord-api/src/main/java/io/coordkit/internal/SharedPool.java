@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Threads that several kinds of work use by their {@link Shares}. They exist only while there is work. Thread-safe. */
+/** Threads that several kinds of work use by their {@link FairShares}. They exist only while there is work. Thread-safe. */
 public final class SharedPool {
     private static final Logger log = LoggerFactory.getLogger(SharedPool.class);
     private static final ThreadLocal<@Nullable Worker> CURRENT = new ThreadLocal<>();
 
     private final ThreadPoolExecutor threads;
-    private final Alarms timer;
-    private final Shares shares;
+    private final DelayedTasks timer;
+    private final FairShares shares;
 
     /** The tasks that run or wait, plus one until the shutdown. */
     private final AtomicInteger unfinished = new AtomicInteger(1);
@@ -26,13 +26,13 @@ public final class SharedPool {
 
     public SharedPool(Threads factory, String name, ShareLimit limit) {
         this.threads = factory.pool(name, limit.most());
-        this.timer = new Alarms(factory, "coordkit-shares-timer");
-        this.shares = new Shares(limit, timer);
+        this.timer = new DelayedTasks(factory, "coordkit-shares-timer");
+        this.shares = new FairShares(limit, timer);
     }
 
     /** Runs the task, however long it must wait. Returns false if the pool is shut down. */
     public boolean execute(Object kind, Runnable task) {
-        return execute(kind, task, Shares.NO_LIMIT, () -> {});
+        return execute(kind, task, FairShares.NO_LIMIT, () -> {});
     }
 
     /**
@@ -67,7 +67,7 @@ public final class SharedPool {
         if (worker == null || worker.pool() != this) {
             return false;
         }
-        Optional<Shares.Place> next = worker.place.exchange(kind);
+        Optional<FairShares.Place> next = worker.place.exchange(kind);
         next.ifPresent(place -> worker.place = place);
         return next.isPresent();
     }
@@ -80,7 +80,7 @@ public final class SharedPool {
         }
     }
 
-    private void start(Shares.Place place, Runnable task) {
+    private void start(FairShares.Place place, Runnable task) {
         Worker worker = CURRENT.get();
         if (worker != null && worker.task == null) { // this thread has just freed the place
             worker.place = place;
@@ -120,10 +120,10 @@ public final class SharedPool {
     }
 
     private final class Worker implements Runnable {
-        private Shares.Place place;
+        private FairShares.Place place;
         private @Nullable Runnable task;
 
-        Worker(Shares.Place place, Runnable task) {
+        Worker(FairShares.Place place, Runnable task) {
             this.place = place;
             this.task = task;
         }

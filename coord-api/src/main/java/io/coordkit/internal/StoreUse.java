@@ -23,7 +23,7 @@ public record StoreUse(String part, String address, String data) {
         Matcher plain = PLAIN.matcher(address.strip());
         address = plain.lookingAt()
                 ? plain.group()
-                : JdbcUrl.place(Secrets.hide(address.strip()).replace("//***@", "//"))
+                : JdbcUrl.place(SecretMasking.hide(address.strip()).replace("//***@", "//"))
                         .replaceFirst("(?s)^[^/]*@", ""); // an account in an address without a scheme
     }
 

@@ -16,13 +16,13 @@ public final class TransferThreads implements Executor {
     private static final int THREADS = 64;
 
     private final Executor pool;
-    private final Alarms alarms;
+    private final DelayedTasks alarms;
     private final Duration limit;
 
     public TransferThreads(Duration limit) {
         Threads threads = Threads.ofOpener();
         this.pool = threads.pool("coordkit-http-server", THREADS);
-        this.alarms = new Alarms(threads);
+        this.alarms = new DelayedTasks(threads);
         this.limit = limit;
     }
 

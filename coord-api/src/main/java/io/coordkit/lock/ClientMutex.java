@@ -166,7 +166,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         if (id.isReadWrite()) {
             throw new UnsupportedOperationException("Read-write locks have no leases");
         }
-        return new ClientMutex(client, id.withLease(new Lease(atLeast, atMost)));
+        return new ClientMutex(client, id.withLease(new FixedLease(atLeast, atMost)));
     }
 
     @Override

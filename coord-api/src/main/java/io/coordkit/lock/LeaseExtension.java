@@ -18,13 +18,13 @@ final class LeaseExtension {
 
     private final LockDriver lock;
     private final LockRequest request;
-    private final LeasedCandidacy candidacy;
+    private final LeasedRequest candidacy;
     private final @Nullable Duration atLeast;
     private final Duration atMost;
 
     /** @param atLeast the new minimum time, or null to keep the present one */
     LeaseExtension(LockDriver lock, LockRequest request, @Nullable Duration atLeast, Duration atMost) {
-        if (!(request.candidacy() instanceof LeasedCandidacy leased)) {
+        if (!(request.candidacy() instanceof LeasedRequest leased)) {
             throw new UnsupportedOperationException("Lock '" + lock.label()
                     + "' has no lease to extend. It is renewed automatically until its hold is closed");
         }
@@ -32,10 +32,10 @@ final class LeaseExtension {
         this.request = request;
         this.candidacy = leased;
         this.atLeast = atLeast;
-        this.atMost = new Lease(atLeast == null ? Duration.ZERO : atLeast, atMost).atMost();
+        this.atMost = new FixedLease(atLeast == null ? Duration.ZERO : atLeast, atMost).atMost();
     }
 
-    /** Calls the store, and waits for its answer. If the lock is lost, its {@link Ownership} says so afterwards. */
+    /** Calls the store, and waits for its answer. If the lock is lost, its {@link LockOwnership} says so afterwards. */
     void run(Hold hold) throws InterruptedException {
         try {
             candidacy.inTurn(this::send).toCompletableFuture().get();

@@ -44,7 +44,7 @@ final class LockDriver implements LockEffects {
     LockDriver(LockId id, StandardLockClient client) {
         this.id = id;
         this.client = client;
-        Lease lease = id.lease();
+        FixedLease lease = id.lease();
         LockOptions options = client.options;
         if (lease == null) {
             this.timing = client.timing;
@@ -191,7 +191,7 @@ final class LockDriver implements LockEffects {
     }
 
     @Override
-    public void acquired(Waiter waiter, Ownership ownership, boolean handedOver) {
+    public void acquired(Waiter waiter, LockOwnership ownership, boolean handedOver) {
         try {
             Duration waited = client.timing.since(waiter.startedAt());
             observe(new LockAcquired(id.name(), ownership.token(), waited, handedOver));
@@ -201,7 +201,7 @@ final class LockDriver implements LockEffects {
     }
 
     @Override
-    public void lost(Ownership ownership, List<Runnable> listeners, String reason) {
+    public void lost(LockOwnership ownership, List<Runnable> listeners, String reason) {
         log.atLevel(reason.equals(LockState.CLIENT_CLOSED) ? Level.DEBUG : Level.WARN)
                 .log(
                         "Lock '{}' with token {} was lost after {}: {}. Its holder must stop. Resources that check the"

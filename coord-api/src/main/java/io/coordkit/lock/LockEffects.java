@@ -27,7 +27,7 @@ interface LockEffects {
     void schedule(RetryTimer timer, Duration delay, Consumer<LockState> transition);
 
     /** Gives the lock to the waiter. */
-    void acquired(Waiter waiter, Ownership ownership, boolean handedOver);
+    void acquired(Waiter waiter, LockOwnership ownership, boolean handedOver);
 
     /**
      * Reports the loss of the lock to its holder. Then releases the lock in the store, so that the next client can get
@@ -35,7 +35,7 @@ interface LockEffects {
      *
      * @param listeners the holder's {@code onLost} actions
      */
-    void lost(Ownership ownership, List<Runnable> listeners, String reason);
+    void lost(LockOwnership ownership, List<Runnable> listeners, String reason);
 
     /** Runs an {@code onLost} action that was registered after the loss. */
     void runListener(Runnable listener);

@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The standard {@link Hold}. The first hold of a lock and the holds that were re-entered from it share one
- * {@link Ownership}.
+ * {@link LockOwnership}.
  */
 final class LockHold implements Hold {
     private final LockDriver lock;
-    private final Ownership ownership;
+    private final LockOwnership ownership;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    LockHold(LockDriver lock, Ownership ownership) {
+    LockHold(LockDriver lock, LockOwnership ownership) {
         this.lock = lock;
         this.ownership = ownership;
     }

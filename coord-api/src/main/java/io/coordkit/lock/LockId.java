@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lease how long the lock stays taken, or null if it is renewed
  */
-record LockId(String name, Kind kind, @Nullable Lease lease) {
+record LockId(String name, Kind kind, @Nullable FixedLease lease) {
 
     /** A mutex, or one side of a read-write lock. */
     enum Kind {
@@ -25,7 +25,7 @@ record LockId(String name, Kind kind, @Nullable Lease lease) {
         return new LockId(name, Kind.MUTEX, null);
     }
 
-    LockId withLease(Lease wanted) {
+    LockId withLease(FixedLease wanted) {
         return new LockId(name, kind, wanted);
     }
 
@@ -77,7 +77,7 @@ record LockId(String name, Kind kind, @Nullable Lease lease) {
             return backend.stand(name, ttl, wake);
         }
         Duration first = lease.atMost().compareTo(ttl) < 0 ? lease.atMost() : ttl;
-        return new LeasedCandidacy(backend.stand(name, first, wake), lease, timing, received);
+        return new LeasedRequest(backend.stand(name, first, wake), lease, timing, received);
     }
 
     private Candidacy newSharedCandidacy(LockBackend backend, Access access, Duration ttl, Runnable wake) {

@@ -36,7 +36,7 @@ final class LockRequest {
     private final LockTiming timing;
     private final EffectQueue effects;
     private final Candidacy candidacy;
-    private final Expiry expiry;
+    private final LockExpiry expiry;
     private final StoreFailures failures = new StoreFailures();
     private final CompletableFuture<Void> releaseAnswered = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -59,7 +59,7 @@ final class LockRequest {
     LockRequest(LockTiming timing, EffectQueue effects, Function<LockRequest, Candidacy> store, int firstHandOver) {
         this.timing = timing;
         this.effects = effects;
-        this.expiry = new Expiry(timing);
+        this.expiry = new LockExpiry(timing);
         this.handOvers = firstHandOver;
         this.candidacy = store.apply(this);
     }
@@ -68,7 +68,7 @@ final class LockRequest {
         return candidacy;
     }
 
-    Expiry expiry() {
+    LockExpiry expiry() {
         return expiry;
     }
 
@@ -217,7 +217,7 @@ final class LockRequest {
         return allowed;
     }
 
-    /** Reports the loss of the lock at its current deadline. For leases, which the {@link Watchdog} does not renew. */
+    /** Reports the loss of the lock at its current deadline. For leases, which the {@link RenewalWatchdog} does not renew. */
     void endAtDeadline() {
         cancelTimer();
         schedule(remaining(), LockState::loseIfExpired);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one lock in one client. The state consists of the callers that wait for the lock, the
- * {@link LockRequest} that represents them in the store, and the current {@link Ownership}. Each method is a
+ * {@link LockRequest} that represents them in the store, and the current {@link LockOwnership}. Each method is a
  * transition. It changes only this state. The calls to the store, answers to callers and timers that it makes necessary
  * go into the {@link EffectQueue}.
  *
@@ -46,7 +46,7 @@ final class LockState {
     private final PendingRelease lastRelease;
 
     private @Nullable LockRequest request;
-    private @Nullable Ownership ownership;
+    private @Nullable LockOwnership ownership;
     private boolean delayed;
     private boolean closing;
     private boolean retired;
@@ -215,14 +215,14 @@ final class LockState {
         if (id.lease() != null) {
             held.endAtDeadline();
         }
-        Ownership given = new Ownership(held, timing.now());
+        LockOwnership given = new LockOwnership(held, timing.now());
         ownership = given;
         effects.add(to -> to.acquired(next, given, handedOver));
         waiters.refuseThoseWithoutWait();
     }
 
     /** Registers an action that runs when the lock is lost. If it is already lost, the action runs at once. */
-    void listen(Ownership given, LockHold hold, Runnable action) {
+    void listen(LockOwnership given, LockHold hold, Runnable action) {
         if (!hold.isClosed() && !given.listen(hold, action)) {
             effects.add(to -> to.runListener(action));
         }
@@ -231,7 +231,7 @@ final class LockState {
     /**
      * Handles the closing of a hold. If it was the last one, the lock is handed over to the next caller or released.
      */
-    void close(Ownership closed, LockHold hold) {
+    void close(LockOwnership closed, LockHold hold) {
         if (!closed.leave(hold) || ownership != closed) {
             return;
         }
@@ -301,7 +301,7 @@ final class LockState {
     }
 
     private void endOwnership(String reason) {
-        Ownership lost = ownership;
+        LockOwnership lost = ownership;
         if (lost != null) {
             ownership = null;
             lost.request().lost();

@@ -4,8 +4,8 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.Modules;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.DryRun;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
@@ -48,7 +48,7 @@ public final class Locks {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static LockClient open(String uri, Settings settings, CoordObserver observer) {
-        Modules.requireOneVersion();
+        ModuleVersions.requireOneVersion();
         Optional<Object> client = settings.client(uri);
         Supplier<LockBackend> store = client.isPresent()
                 ? () -> StoreUri.using(
@@ -75,9 +75,9 @@ public final class Locks {
             backend = new LazyBackend(
                     client.flatMap(BackendNames::ofClient).orElseGet(() -> BackendNames.ofAddress(uri)), checked);
         }
-        if (Rehearsal.isOn()) {
+        if (DryRun.isOn()) {
             backend.close();
-            Rehearsal.end(settings);
+            DryRun.end(settings);
         }
         return new StandardLockClient(backend, options, LockRuntime.standard(observer));
     }
@@ -137,7 +137,7 @@ public final class Locks {
      */
     public static LockClient on(LockBackend backend, LockOptions options, LockRuntime runtime) {
         try {
-            Modules.requireOneVersion();
+            ModuleVersions.requireOneVersion();
             requireFair(backend, options);
         } catch (ConfigurationException e) {
             runtime.close();

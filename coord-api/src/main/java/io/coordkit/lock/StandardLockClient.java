@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link LockClient} for all backends. It has one {@link LockDriver} for each lock in use, and one {@link Watchdog}
+ * The {@link LockClient} for all backends. It has one {@link LockDriver} for each lock in use, and one {@link RenewalWatchdog}
  * for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its own {@link LockDriver},
  * and so its own place in the store's queue. Thread-safe.
  */
@@ -42,7 +42,7 @@ final class StandardLockClient implements LockClient {
     final LockRuntime runtime;
     final CoordObserver observer;
     final LockTiming timing;
-    final Watchdog watchdog;
+    final RenewalWatchdog watchdog;
     final ExitHook exit;
     final Map<JdkLock.Owner, JdkLock.Owned> threadLocks = new ConcurrentHashMap<>();
 
@@ -57,7 +57,7 @@ final class StandardLockClient implements LockClient {
         this.runtime = runtime;
         this.observer = runtime.observer().forBackend(backend.name());
         this.timing = new LockTiming(runtime.scheduler(), options.ttl());
-        this.watchdog = new Watchdog(this);
+        this.watchdog = new RenewalWatchdog(this);
         this.exit = new ExitHook(threads, () -> releasesOf(inUse(), LockRequest::ended));
         exit.register();
     }

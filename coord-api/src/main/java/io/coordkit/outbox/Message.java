@@ -2,7 +2,7 @@ package io.coordkit.outbox;
 
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.txn.PayloadReader;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -90,7 +90,7 @@ public final class Message {
      * @throws IOException if the content is malformed, or if a JSON codec would change it, such as 19.99 to 19
      */
     public <T> T read(PayloadReader<T> reader) throws IOException {
-        return Values.readNew(reader, bytes());
+        return PayloadChecks.readNew(reader, bytes());
     }
 
     /** One more than the number of recorded failures. A crash is not recorded, so 1 does not prove a first delivery. */

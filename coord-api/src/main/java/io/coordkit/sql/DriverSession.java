@@ -14,6 +14,6 @@ public final class DriverSession {
 
     /** Throws a {@link io.coordkit.ConfigurationException} if the driver may replace the session. */
     public static void requireLasting(Connection connection, String database) throws SQLException {
-        io.coordkit.internal.sql.DriverSession.requireLasting(connection, database);
+        io.coordkit.internal.sql.DriverSessionCheck.requireLasting(connection, database);
     }
 }

@@ -11,11 +11,11 @@ public final class Secrets {
 
     /** Returns the text with {@code ***} in place of its secrets. */
     public static String hide(String text) {
-        return io.coordkit.internal.Secrets.hide(text);
+        return io.coordkit.internal.SecretMasking.hide(text);
     }
 
     /** Returns the failure itself if its messages contain no secrets, and otherwise a copy without them. */
     public static Throwable hide(Throwable failure) {
-        return io.coordkit.internal.Secrets.hide(failure);
+        return io.coordkit.internal.SecretMasking.hide(failure);
     }
 }

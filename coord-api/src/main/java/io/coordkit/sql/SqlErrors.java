@@ -1,7 +1,7 @@
 package io.coordkit.sql;
 
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,12 +20,12 @@ public final class SqlErrors {
      * <p>In rare cases, H2 2.4 reports a deadlock as a general error. The method returns true for this error too.
      */
     public static boolean isContention(@Nullable Throwable failure) {
-        return Failure.of(failure).isContention();
+        return SqlFailureKind.of(failure).isContention();
     }
 
     /** Whether the database has stopped waiting for a row or table that another transaction has locked. */
     public static boolean isLockTimeout(@Nullable Throwable failure) {
-        return Failure.of(failure) == Failure.LOCK_TIMEOUT;
+        return SqlFailureKind.of(failure) == SqlFailureKind.LOCK_TIMEOUT;
     }
 
     /**
@@ -43,19 +43,20 @@ public final class SqlErrors {
      */
     public static boolean isRollback(SQLException failure, Connection connection) {
         return Stream.iterate(failure, Objects::nonNull, SQLException::getNextException)
-                .anyMatch(each -> Failure.of(each) == Failure.LOST_CONNECTION
+                .anyMatch(each -> SqlFailureKind.of(each) == SqlFailureKind.LOST_CONNECTION
                         || Dialect.all()
                                 .anyMatch(dialect -> dialect.hasRolledBack(each, new Statements(connection, dialect))));
     }
 
     /** Whether the database refused a row because its unique key exists already. */
     public static boolean isDuplicateKey(@Nullable Throwable failure) {
-        return Failure.of(failure) == Failure.DUPLICATE_KEY;
+        return SqlFailureKind.of(failure) == SqlFailureKind.DUPLICATE_KEY;
     }
 
     /** Whether the database refused the login, or refused the statement because the account lacks the right. */
     public static boolean isRefusal(SQLException failure) {
-        return String.valueOf(failure.getSQLState()).startsWith("28") || Failure.of(failure) == Failure.NO_RIGHT;
+        return String.valueOf(failure.getSQLState()).startsWith("28")
+                || SqlFailureKind.of(failure) == SqlFailureKind.NO_RIGHT;
     }
 
     /**

@@ -2,9 +2,9 @@ package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.FenceMark;
 import io.coordkit.lock.Hold;
 import java.sql.Connection;
@@ -167,14 +167,14 @@ public final class SqlFence {
     private void requireColumns(Statements sql) throws SQLException {
         int dot = table.indexOf('.');
         Optional<String> schema = dot < 0 ? Optional.empty() : Optional.of(table.substring(0, dot));
-        Table found = Tables.of(sql, schema).find(sql, table.substring(dot + 1));
+        QualifiedTable found = TableCatalog.of(sql, schema).find(sql, table.substring(dot + 1));
         requireColumn(sql, found, "fence_era", "INT", Integer.MAX_VALUE);
         requireColumn(sql, found, "fence_token", "BIGINT", Long.MAX_VALUE);
     }
 
-    private void requireColumn(Statements sql, Table found, String column, String type, long needed)
+    private void requireColumn(Statements sql, QualifiedTable found, String column, String type, long needed)
             throws SQLException {
-        long largest = Tables.largest(sql, found, column);
+        long largest = TableCatalog.largest(sql, found, column);
         if (largest < needed) {
             throw new ConfigurationException("Column " + column + " of table " + table + " cannot store numbers above "
                     + largest + ", but fencing tokens are larger. Run: " + alter(sql, column, type));

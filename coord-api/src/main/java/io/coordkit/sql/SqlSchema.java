@@ -1,7 +1,7 @@
 package io.coordkit.sql;
 
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -20,13 +20,13 @@ public final class SqlSchema {
     /** Creates the table if it does not exist, and then checks it as {@link #check} does. */
     public static void ensure(Connection connection, String table, Class<?> owner) throws SQLException {
         Statements sql = Statements.on(connection);
-        Tables.of(sql, Optional.empty()).ensure(sql, table, owner);
+        TableCatalog.of(sql, Optional.empty()).ensure(sql, table, owner);
     }
 
     /** Creates the table if it does not exist. An existing table is not checked. */
     public static void create(Connection connection, String table, Class<?> owner) throws SQLException {
         Statements sql = Statements.on(connection);
-        Tables.of(sql, Optional.empty()).create(sql, table, owner);
+        TableCatalog.of(sql, Optional.empty()).create(sql, table, owner);
     }
 
     /** Runs statements that create tables or indexes unless they exist. Several processes may do this at once. */
@@ -41,12 +41,12 @@ public final class SqlSchema {
     /** Checks that the table matches its script, and that the account can write to it. */
     public static void check(Connection connection, String table, Class<?> owner) throws SQLException {
         Statements sql = Statements.on(connection);
-        Tables.of(sql, Optional.empty()).check(sql, table, owner);
+        TableCatalog.of(sql, Optional.empty()).check(sql, table, owner);
     }
 
     /** Returns the largest whole number that a column can store, or {@link Long#MAX_VALUE} if that is unknown. */
     public static long largest(Connection connection, String table, String column) throws SQLException {
         Statements sql = Statements.on(connection);
-        return Tables.largest(sql, Tables.of(sql, Optional.empty()).find(sql, table), column);
+        return TableCatalog.largest(sql, TableCatalog.of(sql, Optional.empty()).find(sql, table), column);
     }
 }

@@ -13,6 +13,6 @@ public final class StartFailure {
 
     /** Returns the exception to throw. Its message begins with the text {@code database}. */
     public static CoordException of(String database, Throwable failure) {
-        return io.coordkit.internal.sql.StartFailure.of(database, failure);
+        return io.coordkit.internal.sql.DatabaseStartFailure.of(database, failure);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.internal.Nearest;
+import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.Locks;
 import java.math.BigDecimal;
@@ -102,9 +102,11 @@ class SettingsTest {
                 default -> meant.substring(0, at) + meant.charAt(at + 1) + meant.charAt(at) + meant.substring(at + 2);
             };
 
-            assertThat(Nearest.to(written, known)).as("'%s'", written).contains(meant);
+            assertThat(SpellingSuggestion.to(written, known))
+                    .as("'%s'", written)
+                    .contains(meant);
         }
-        assertThat(Nearest.to("colour", known)).isEmpty();
+        assertThat(SpellingSuggestion.to("colour", known)).isEmpty();
     }
 
     @Test

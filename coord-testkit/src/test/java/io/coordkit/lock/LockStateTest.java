@@ -208,13 +208,13 @@ class LockStateTest {
     private static final class Recorder implements LockEffects {
         private final List<String> lines = new ArrayList<>();
         private final List<LockRequest> requests = new ArrayList<>();
-        private final List<Ownership> ownerships = new ArrayList<>();
+        private final List<LockOwnership> ownerships = new ArrayList<>();
 
         LockRequest lastRequest() {
             return requests.get(requests.size() - 1);
         }
 
-        Ownership lastOwnership() {
+        LockOwnership lastOwnership() {
             return ownerships.get(ownerships.size() - 1);
         }
 
@@ -235,13 +235,13 @@ class LockStateTest {
         }
 
         @Override
-        public void acquired(Waiter waiter, Ownership given, boolean handedOver) {
+        public void acquired(Waiter waiter, LockOwnership given, boolean handedOver) {
             ownerships.add(given);
             lines.add("acquired " + given.token());
         }
 
         @Override
-        public void lost(Ownership ownership, List<Runnable> listeners, String reason) {
+        public void lost(LockOwnership ownership, List<Runnable> listeners, String reason) {
             lines.add("lost");
         }
 

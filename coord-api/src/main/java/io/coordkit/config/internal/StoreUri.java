@@ -1,7 +1,7 @@
 package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Modules;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.VersionConflict;
 import java.util.Locale;
@@ -101,7 +101,7 @@ public record StoreUri<P>(P provider, String text) {
                 + ". For other schemes, add one of the modules " + modules;
         boolean isHost = !text.startsWith("//", scheme.length() + 1)
                 && !WITHOUT_SLASHES.contains(scheme)
-                && Nearest.to(scheme, known).isEmpty();
+                && SpellingSuggestion.to(scheme, known).isEmpty();
         if (scheme.isEmpty() || isHost) {
             throw new ConfigurationException(
                     "The " + what + " must begin with a scheme, as in " + example + ", but has none. " + served);
@@ -109,7 +109,7 @@ public record StoreUri<P>(P provider, String text) {
         throw ServiceFiles.notFound(
                 type,
                 "No module on the class path is for the scheme '" + scheme + "' of the " + what
-                        + Nearest.to(scheme, known)
+                        + SpellingSuggestion.to(scheme, known)
                                 .map(name -> "; did you mean '" + name + "'? ")
                                 .orElse(". ")
                         + served + fitting(scheme, modules));
@@ -122,7 +122,7 @@ public record StoreUri<P>(P provider, String text) {
                 .filter(store -> wanted.contains(store.getKey()))
                 .flatMap(store -> Stream.of(modules.split("[, ]+")).filter(module -> module.endsWith(store.getValue())))
                 .findFirst()
-                .map(module -> ". Here you need " + Modules.coordinates(module))
+                .map(module -> ". Here you need " + ModuleVersions.coordinates(module))
                 .orElse("");
     }
 }

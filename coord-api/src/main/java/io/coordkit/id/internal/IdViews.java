@@ -2,11 +2,11 @@ package io.coordkit.id.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.config.internal.Nearest;
+import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
-import io.coordkit.internal.Inspection;
+import io.coordkit.internal.ReadOnlyOpening;
 import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -20,7 +20,7 @@ public final class IdViews {
         /**
          * Returns a view that connects to the store at its first use.
          *
-         * @param settings have the mark of {@link Inspection}
+         * @param settings have the mark of {@link ReadOnlyOpening}
          */
         IdView view(String tag, Settings settings);
     }
@@ -45,8 +45,8 @@ public final class IdViews {
         String type = settings.requireText("type");
         for (IdGeneratorProvider provider : ServiceLoader.load(IdGeneratorProvider.class)) {
             if (provider instanceof Provider views
-                    && Nearest.plain(provider.type()).equals(Nearest.plain(type))) {
-                return views.view(tag, Inspection.mark(settings));
+                    && SpellingSuggestion.plain(provider.type()).equals(SpellingSuggestion.plain(type))) {
+                return views.view(tag, ReadOnlyOpening.mark(settings));
             }
         }
         return new Unknown(tag, type);

@@ -10,9 +10,9 @@ import java.util.List;
  * @param next the first id of the next range
  * @param left how many ids the store can still allocate
  * @param step the usual number of ids in a range
- * @param trouble why the store can allocate no range; empty if it can. Only then are the numbers known
+ * @param problem why the store can allocate no range; empty if it can. Only then are the numbers known
  */
-public record RangeCounter(String store, long next, long left, long step, String trouble) {
+public record RangeCounter(String store, long next, long left, long step, String problem) {
     public RangeCounter(String store, long next, long left, long step) {
         this(store, next, left, step, "");
     }
@@ -29,6 +29,6 @@ public record RangeCounter(String store, long next, long left, long step, String
 
     /** Returns this counter under another name. */
     public RangeCounter in(String otherStore) {
-        return new RangeCounter(otherStore, next, left, step, trouble);
+        return new RangeCounter(otherStore, next, left, step, problem);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param counter the column that is 1 in a new row
  * @param insert the {@code INSERT} of one row
  */
-public record CountedRows(Table table, List<String> key, String counter, String insert) {
+public record CountedRows(QualifiedTable table, List<String> key, String counter, String insert) {
     /** The next value of the counter. */
     String increased() {
         return table.name() + "." + counter + " + 1";

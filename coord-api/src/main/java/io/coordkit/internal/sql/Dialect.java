@@ -117,7 +117,7 @@ public interface Dialect {
     // Failures and time limits
 
     /** Returns the meaning of this database's own codes. Empty for all other failures, also of other databases. */
-    Optional<Failure> classify(SQLException failure);
+    Optional<SqlFailureKind> classify(SQLException failure);
 
     /** Whether this failure of this database has rolled back the whole transaction, and not only its statement. */
     boolean hasRolledBack(SQLException failure, Statements sql);
@@ -146,16 +146,16 @@ public interface Dialect {
     boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) throws SQLException;
 
     /** Limits the wait for a locked row, in whole seconds. */
-    Setting limitLockWait(Duration limit);
+    StatementSetting limitLockWait(Duration limit);
 
     /** Makes the server roll back a transaction that sends no statement for that long, in whole seconds. */
-    Setting limitSilence(Duration limit);
+    StatementSetting limitSilence(Duration limit);
 
     /**
      * Reads the connection's role. Returns a setting that returns to this role until the transaction ends, after the
      * application's code has changed it for that transaction.
      */
-    Setting currentRole(Statements sql) throws SQLException;
+    StatementSetting currentRole(Statements sql) throws SQLException;
 
     // Statements
 
@@ -237,10 +237,10 @@ public interface Dialect {
     List<String> searchPath(Statements sql) throws SQLException;
 
     /** Each column's definition, such as {@code bigint NOT NULL}, by its name in lower case. Empty without a table. */
-    Map<String, String> columns(Statements sql, Table table) throws SQLException;
+    Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException;
 
     /** One entry for each column of each unique key. The name of the primary key begins with {@code PRIMARY}. */
-    List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException;
+    List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException;
 
     /** A column of a key. Its name has a remark if the key covers only a part of the column. */
     record KeyColumn(String key, String column) {
@@ -257,10 +257,10 @@ public interface Dialect {
         }
     }
 
-    boolean isView(Statements sql, Table table) throws SQLException;
+    boolean isView(Statements sql, QualifiedTable table) throws SQLException;
 
     /** Returns a way in which the table is stored that could lose rows. */
-    Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) throws SQLException;
+    Optional<UnsafeStorage> unsafeStorage(Statements sql, QualifiedTable table) throws SQLException;
 
     /** A fault, and the change that corrects it, without {@code ALTER TABLE}. */
     record UnsafeStorage(String fault, String change) {}
@@ -275,13 +275,13 @@ public interface Dialect {
     String numberedRows(String column);
 
     /** Adds a row to such a table, and returns its number. Empty if the insert shows that the table has a greater one. */
-    Optional<Long> insertNumbered(Statements sql, Table table, String column) throws SQLException;
+    Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException;
 
     /**
      * Reads the counter that numbers a column, and writes nothing. Empty if there is none, or if the database itself keeps
      * it ascending and ahead of all rows.
      */
-    Optional<Sequence> sequence(Statements sql, Table table, String column) throws SQLException;
+    Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) throws SQLException;
 
     /** The statements that make these changes, for messages. The three methods below return such changes. */
     String alterTable(String table, List<String> changes);

@@ -133,22 +133,22 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public Optional<Failure> classify(SQLException failure) {
+    public Optional<SqlFailureKind> classify(SQLException failure) {
         return switch (failure.getErrorCode()) {
-            case 90131 -> Optional.of(Failure.CONFLICT);
+            case 90131 -> Optional.of(SqlFailureKind.CONFLICT);
             // In rare cases, H2 2.4 reports a deadlock as a general error: a transaction is not in the expected state.
             case 50000 ->
                 String.valueOf(failure.getMessage()).contains("/103]")
-                        ? Optional.of(Failure.CONFLICT)
+                        ? Optional.of(SqlFailureKind.CONFLICT)
                         : Optional.empty();
-            case 50200 -> Optional.of(Failure.LOCK_TIMEOUT);
-            case 90067, 90098, 90121 -> Optional.of(Failure.LOST_CONNECTION);
-            case 90097 -> Optional.of(Failure.READ_ONLY);
-            case 90096 -> Optional.of(Failure.NO_RIGHT);
-            case 90146, 90149 -> Optional.of(Failure.NO_DATABASE);
+            case 50200 -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
+            case 90067, 90098, 90121 -> Optional.of(SqlFailureKind.LOST_CONNECTION);
+            case 90097 -> Optional.of(SqlFailureKind.READ_ONLY);
+            case 90096 -> Optional.of(SqlFailureKind.NO_RIGHT);
+            case 90146, 90149 -> Optional.of(SqlFailureKind.NO_DATABASE);
             // The URL is malformed, has an unknown or repeated setting, or has a path that is relative or not a file.
             // Or its MODE lacks a type of column that the tables need.
-            case 50004, 90011, 90046, 90066, 90113, 90138 -> Optional.of(Failure.BAD_URL);
+            case 50004, 90011, 90046, 90066, 90113, 90138 -> Optional.of(SqlFailureKind.BAD_URL);
             default -> Optional.empty();
         };
     }
@@ -177,20 +177,20 @@ enum H2Dialect implements Dialect {
 
     /** H2 waits 2 s, unless the URL sets another time. */
     @Override
-    public Setting limitLockWait(Duration limit) {
-        return Setting.NONE;
+    public StatementSetting limitLockWait(Duration limit) {
+        return StatementSetting.NONE;
     }
 
     /** An embedded database has no connections from other machines, which could block it. */
     @Override
-    public Setting limitSilence(Duration limit) {
-        return Setting.NONE;
+    public StatementSetting limitSilence(Duration limit) {
+        return StatementSetting.NONE;
     }
 
     /** An account has all its roles at once. */
     @Override
-    public Setting currentRole(Statements sql) {
-        return Setting.NONE;
+    public StatementSetting currentRole(Statements sql) {
+        return StatementSetting.NONE;
     }
 
     @Override
@@ -227,7 +227,7 @@ enum H2Dialect implements Dialect {
         try {
             return sql.update(rows.insert(), arguments) == 1;
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
         }
@@ -317,7 +317,7 @@ enum H2Dialect implements Dialect {
 
     /** A query of the information schema would take many times as long, because it lists the columns of all tables. */
     @Override
-    public Map<String, String> columns(Statements sql, Table table) throws SQLException {
+    public Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException {
         List<Map.Entry<String, String>> columns = new ArrayList<>();
         for (String name : spellings(table)) {
             // The name is a pattern, in which "_" stands for any character.
@@ -346,7 +346,7 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException {
+    public List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException {
         return sql.list(
                 row -> new KeyColumn(row.getString(1), row.getString(2)),
                 "SELECT INDEX_NAME, COLUMN_NAME FROM INFORMATION_SCHEMA.INDEX_COLUMNS" + OF_TABLE + " AND IS_UNIQUE",
@@ -355,18 +355,18 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public boolean isView(Statements sql, Table table) throws SQLException {
+    public boolean isView(Statements sql, QualifiedTable table) throws SQLException {
         String query = "SELECT 1 FROM INFORMATION_SCHEMA.VIEWS" + OF_TABLE;
         return sql.first(row -> true, query, table.schema(), spellings(table)).isPresent();
     }
 
     /** H2's LOWER is no help: it depends on the JVM's locale, and in Turkish it changes the letter I in another way. */
-    private static List<String> spellings(Table table) {
+    private static List<String> spellings(QualifiedTable table) {
         return List.of(table.name(), table.name().toUpperCase(Locale.ROOT));
     }
 
     @Override
-    public Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) {
+    public Optional<UnsafeStorage> unsafeStorage(Statements sql, QualifiedTable table) {
         return Optional.empty();
     }
 
@@ -388,13 +388,13 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public Optional<Long> insertNumbered(Statements sql, Table table, String column) throws SQLException {
+    public Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException {
         return sql.updateReturning(column, "INSERT INTO " + table + " (" + column + ") VALUES (DEFAULT)");
     }
 
     /** All connections share the cache of an identity column. */
     @Override
-    public Optional<Sequence> sequence(Statements sql, Table table, String column) throws SQLException {
+    public Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) throws SQLException {
         if (!columns(sql, table).containsKey(column)) {
             return Optional.empty();
         }
@@ -403,17 +403,19 @@ enum H2Dialect implements Dialect {
         String alter = "ALTER TABLE " + table + " ALTER COLUMN " + column;
         return sql.first(
                 row -> {
-                    List<Sequence.Flaw> flaws = new ArrayList<>();
+                    List<ColumnSequence.Flaw> flaws = new ArrayList<>();
                     if (row.getLong(2) < 0) {
-                        flaws.add(new Sequence.Flaw(Sequence.DESCENDS, alter + " SET INCREMENT BY 1 SET NO MAXVALUE"));
+                        flaws.add(new ColumnSequence.Flaw(
+                                ColumnSequence.DESCENDS, alter + " SET INCREMENT BY 1 SET NO MAXVALUE"));
                     }
                     if (row.getBoolean(3)) {
-                        flaws.add(new Sequence.Flaw(Sequence.CYCLES, alter + " SET NO CYCLE SET NO MAXVALUE"));
+                        flaws.add(new ColumnSequence.Flaw(
+                                ColumnSequence.CYCLES, alter + " SET NO CYCLE SET NO MAXVALUE"));
                     }
-                    return new Sequence(
+                    return new ColumnSequence(
                             table,
                             flaws,
-                            row.getLong(1) > newest ? Sequence.Position.AHEAD : Sequence.Position.BEHIND,
+                            row.getLong(1) > newest ? ColumnSequence.Position.AHEAD : ColumnSequence.Position.BEHIND,
                             alter + " RESTART WITH (" + highest + " + 1 FROM " + table + ")");
                 },
                 "SELECT IDENTITY_BASE, IDENTITY_INCREMENT, IDENTITY_CYCLE = 'YES' AND IDENTITY_MAXIMUM < "

@@ -148,8 +148,8 @@ enum MySqlDialect implements Dialect {
         boolean lags = isGalera && (Long.parseLong(settings.getOrDefault(SYNC_WAIT, "0")) & SYNC_ALL) != SYNC_ALL;
         return new ServerTraits(
                 isGalera,
-                lags ? session(SYNC_WAIT, SYNC_ALL) : Setting.NONE,
-                "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : Setting.NONE);
+                lags ? session(SYNC_WAIT, SYNC_ALL) : StatementSetting.NONE,
+                "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : StatementSetting.NONE);
     }
 
     @Override
@@ -195,32 +195,33 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public Optional<Failure> classify(SQLException failure) {
+    public Optional<SqlFailureKind> classify(SQLException failure) {
         return switch (failure.getErrorCode()) {
-            case DEADLOCK, RECORD_CHANGED -> Optional.of(Failure.CONFLICT);
-            case LOCK_WAIT_TIMEOUT -> Optional.of(Failure.LOCK_TIMEOUT);
-            case 1062 -> Optional.of(Failure.DUPLICATE_KEY);
-            case 1290, 1792, 1836 -> Optional.of(Failure.READ_ONLY);
-            case 1118, 1153, 1406 -> Optional.of(Failure.TOO_LARGE); // the row, the packet, or one value
-            case 1366 -> Optional.of(Failure.UNSTORABLE_TEXT);
-            case 1044, 1142, 1143, 1227 -> Optional.of(Failure.NO_RIGHT);
+            case DEADLOCK, RECORD_CHANGED -> Optional.of(SqlFailureKind.CONFLICT);
+            case LOCK_WAIT_TIMEOUT -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
+            case 1062 -> Optional.of(SqlFailureKind.DUPLICATE_KEY);
+            case 1290, 1792, 1836 -> Optional.of(SqlFailureKind.READ_ONLY);
+            case 1118, 1153, 1406 -> Optional.of(SqlFailureKind.TOO_LARGE); // the row, the packet, or one value
+            case 1366 -> Optional.of(SqlFailureKind.UNSTORABLE_TEXT);
+            case 1044, 1142, 1143, 1227 -> Optional.of(SqlFailureKind.NO_RIGHT);
             // The client's host is not allowed, the password is missing or expired, or the account is locked.
-            case 1130, 1698, 1820, 1862, 3118, 4151 -> Optional.of(Failure.BAD_LOGIN);
-            case 1049 -> Optional.of(Failure.NO_DATABASE);
-            case 1203, 1226 -> Optional.of(Failure.OTHER); // too many connections, with the state of a bad statement
+            case 1130, 1698, 1820, 1862, 3118, 4151 -> Optional.of(SqlFailureKind.BAD_LOGIN);
+            case 1049 -> Optional.of(SqlFailureKind.NO_DATABASE);
+            case 1203, 1226 ->
+                Optional.of(SqlFailureKind.OTHER); // too many connections, with the state of a bad statement
             default -> ofDriver(String.valueOf(failure.getSQLState()), String.valueOf(failure.getMessage()));
         };
     }
 
     /** The drivers' own failures have no codes. */
-    private static Optional<Failure> ofDriver(String state, String message) {
+    private static Optional<SqlFailureKind> ofDriver(String state, String message) {
         if (message.contains(PACKET)) {
-            return Optional.of(Failure.TOO_LARGE);
+            return Optional.of(SqlFailureKind.TOO_LARGE);
         }
         return switch (state) {
-            case "25S03" -> Optional.of(Failure.LOST_CONNECTION); // MariaDB's driver has replaced the connection
-            case "01S00" -> Optional.of(Failure.BAD_URL);
-            case "S1009" -> message.contains("read-only") ? Optional.of(Failure.READ_ONLY) : Optional.empty();
+            case "25S03" -> Optional.of(SqlFailureKind.LOST_CONNECTION); // MariaDB's driver has replaced the connection
+            case "01S00" -> Optional.of(SqlFailureKind.BAD_URL);
+            case "S1009" -> message.contains("read-only") ? Optional.of(SqlFailureKind.READ_ONLY) : Optional.empty();
             default -> Optional.empty();
         };
     }
@@ -272,24 +273,24 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public Setting limitLockWait(Duration limit) {
+    public StatementSetting limitLockWait(Duration limit) {
         return session("innodb_lock_wait_timeout", limit.toSeconds());
     }
 
     @Override
-    public Setting limitSilence(Duration limit) {
+    public StatementSetting limitSilence(Duration limit) {
         return session("wait_timeout", limit.toSeconds());
     }
 
     /** Roles cannot be changed for one transaction. */
     @Override
-    public Setting currentRole(Statements sql) {
-        return Setting.NONE;
+    public StatementSetting currentRole(Statements sql) {
+        return StatementSetting.NONE;
     }
 
-    private static Setting session(String name, long value) {
+    private static StatementSetting session(String name, long value) {
         String earlier = "@coordkit_" + name;
-        return new Setting(
+        return new StatementSetting(
                 "SET " + earlier + " = @@SESSION." + name + ", SESSION " + name + " = " + value,
                 "SET SESSION " + name + " = " + earlier);
     }
@@ -500,7 +501,7 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public Map<String, String> columns(Statements sql, Table table) throws SQLException {
+    public Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException {
         return ColumnType.byName(sql.list(
                 row -> Map.entry(
                         row.getString(1),
@@ -514,7 +515,7 @@ enum MySqlDialect implements Dialect {
 
     /** A key may cover only the beginning of a text. It then refuses different texts that begin alike. */
     @Override
-    public List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException {
+    public List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException {
         return sql.list(
                 row -> new KeyColumn(row.getString(1), row.getString(2) + (row.getBoolean(3) ? "(beginning)" : "")),
                 "SELECT index_name, column_name, sub_part IS NOT NULL FROM information_schema.statistics" + OF_TABLE
@@ -523,13 +524,13 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public boolean isView(Statements sql, Table table) throws SQLException {
+    public boolean isView(Statements sql, QualifiedTable table) throws SQLException {
         return sql.first(row -> true, "SELECT 1 FROM information_schema.views" + OF_TABLE, names(table))
                 .isPresent();
     }
 
     @Override
-    public Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) throws SQLException {
+    public Optional<UnsafeStorage> unsafeStorage(Statements sql, QualifiedTable table) throws SQLException {
         return sql.first(
                 row -> new UnsafeStorage(
                         "its storage engine " + row.getString(1) + " has no transactions", "ENGINE = InnoDB"),
@@ -538,7 +539,7 @@ enum MySqlDialect implements Dialect {
                 names(table));
     }
 
-    private static List<String> names(Table table) {
+    private static List<String> names(QualifiedTable table) {
         return List.of(table.schema(), table.name(), table.name().toUpperCase(Locale.ROOT));
     }
 
@@ -561,13 +562,13 @@ enum MySqlDialect implements Dialect {
 
     /** With the SQL mode {@code NO_AUTO_VALUE_ON_ZERO}, {@code DEFAULT} would store 0. */
     @Override
-    public Optional<Long> insertNumbered(Statements sql, Table table, String column) throws SQLException {
+    public Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException {
         return sql.updateReturning(column, "INSERT INTO " + table + " (" + column + ") VALUES (NULL)");
     }
 
     /** Each inserted or replicated row raises the counter, and {@code ALTER TABLE} cannot set it below a row. */
     @Override
-    public Optional<Sequence> sequence(Statements sql, Table table, String column) {
+    public Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) {
         return Optional.empty();
     }
 

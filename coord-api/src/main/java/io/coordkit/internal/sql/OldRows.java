@@ -11,11 +11,12 @@ import java.util.List;
  * @param condition an SQL condition, with a question mark for each argument
  * @param orderBy empty, or the clause that {@link #oldestFirst} has set
  */
-public record OldRows(Table table, List<String> key, String condition, List<Object> arguments, String orderBy) {
+public record OldRows(
+        QualifiedTable table, List<String> key, String condition, List<Object> arguments, String orderBy) {
     private static final int AT_ONCE = 1_000;
 
     /** Rows that are deleted in any order. */
-    public OldRows(Table table, List<String> key, String condition, List<Object> arguments) {
+    public OldRows(QualifiedTable table, List<String> key, String condition, List<Object> arguments) {
         this(table, key, condition, arguments, "");
     }
 

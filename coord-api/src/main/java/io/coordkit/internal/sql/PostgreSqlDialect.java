@@ -167,15 +167,15 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public Optional<Failure> classify(SQLException failure) {
+    public Optional<SqlFailureKind> classify(SQLException failure) {
         String state = String.valueOf(failure.getSQLState());
         return switch (state) {
-            case "40P01" -> Optional.of(Failure.CONFLICT);
-            case "55P03" -> Optional.of(Failure.LOCK_TIMEOUT);
-            case "42501" -> Optional.of(Failure.NO_RIGHT);
-            case "22P05" -> Optional.of(Failure.UNSTORABLE_TEXT);
-            case "25P03" -> Optional.of(Failure.LOST_CONNECTION); // the transaction was silent for too long
-            default -> state.startsWith("57P") ? Optional.of(Failure.LOST_CONNECTION) : Optional.empty();
+            case "40P01" -> Optional.of(SqlFailureKind.CONFLICT);
+            case "55P03" -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
+            case "42501" -> Optional.of(SqlFailureKind.NO_RIGHT);
+            case "22P05" -> Optional.of(SqlFailureKind.UNSTORABLE_TEXT);
+            case "25P03" -> Optional.of(SqlFailureKind.LOST_CONNECTION); // the transaction was silent for too long
+            default -> state.startsWith("57P") ? Optional.of(SqlFailureKind.LOST_CONNECTION) : Optional.empty();
         };
     }
 
@@ -225,24 +225,24 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public Setting limitLockWait(Duration limit) {
+    public StatementSetting limitLockWait(Duration limit) {
         return local("lock_timeout", limit);
     }
 
     @Override
-    public Setting limitSilence(Duration limit) {
+    public StatementSetting limitSilence(Duration limit) {
         return local("idle_in_transaction_session_timeout", limit);
     }
 
     @Override
-    public Setting currentRole(Statements sql) throws SQLException {
+    public StatementSetting currentRole(Statements sql) throws SQLException {
         String role = sql.one(row -> row.getString(1), "SELECT quote_literal(current_setting('role'))");
-        return new Setting("SELECT set_config('role', " + role + ", TRUE)", "");
+        return new StatementSetting("SELECT set_config('role', " + role + ", TRUE)", "");
     }
 
     /** Unlike {@code SET LOCAL}, this also works for a statement that follows in the same round trip. */
-    private static Setting local(String name, Duration value) {
-        return new Setting("SELECT set_config('" + name + "', '" + value.toMillis() + "', TRUE)", "");
+    private static StatementSetting local(String name, Duration value) {
+        return new StatementSetting("SELECT set_config('" + name + "', '" + value.toMillis() + "', TRUE)", "");
     }
 
     /** NOW() would return the time at which the transaction began. */
@@ -403,7 +403,7 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public Map<String, String> columns(Statements sql, Table table) throws SQLException {
+    public Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException {
         return ColumnType.byName(sql.list(
                 row -> Map.entry(row.getString(1), row.getString(2)),
                 "SELECT a.attname, concat(format_type(a.atttypid, a.atttypmod), CASE WHEN a.atttypid ="
@@ -415,7 +415,7 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public List<KeyColumn> uniqueKeys(Statements sql, Table table) throws SQLException {
+    public List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException {
         return sql.list(
                 row -> new KeyColumn(row.getString(1), row.getString(2)),
                 "SELECT CASE WHEN x.indisprimary THEN 'PRIMARY ' ELSE '' END || i.relname, a.attname FROM pg_index x"
@@ -427,18 +427,18 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public boolean isView(Statements sql, Table table) throws SQLException {
+    public boolean isView(Statements sql, QualifiedTable table) throws SQLException {
         return is(sql, table, "relkind = 'v'");
     }
 
     @Override
-    public Optional<UnsafeStorage> unsafeStorage(Statements sql, Table table) throws SQLException {
+    public Optional<UnsafeStorage> unsafeStorage(Statements sql, QualifiedTable table) throws SQLException {
         return is(sql, table, "relpersistence = 'u'")
                 ? Optional.of(new UnsafeStorage("it is UNLOGGED, so a crash of the server empties it", "SET LOGGED"))
                 : Optional.empty();
     }
 
-    private static boolean is(Statements sql, Table table, String condition) throws SQLException {
+    private static boolean is(Statements sql, QualifiedTable table, String condition) throws SQLException {
         String query = "SELECT 1 FROM pg_class WHERE oid = to_regclass(?) AND " + condition;
         return sql.first(row -> true, query, table.qualified()).isPresent();
     }
@@ -461,7 +461,7 @@ enum PostgreSqlDialect implements Dialect {
 
     /** The subquery sees only rows that were committed before the sequence gave this number. */
     @Override
-    public Optional<Long> insertNumbered(Statements sql, Table table, String column) throws SQLException {
+    public Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException {
         return sql.one(
                 row -> row.getLong(1) > row.getLong(2) ? Optional.of(row.getLong(1)) : Optional.empty(),
                 "INSERT INTO " + table + " (" + column + ") VALUES (DEFAULT) RETURNING " + column + ", (SELECT MAX("
@@ -469,7 +469,7 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public Optional<Sequence> sequence(Statements sql, Table table, String column) throws SQLException {
+    public Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) throws SQLException {
         return PostgreSqlSequences.find(sql, table, column);
     }
 

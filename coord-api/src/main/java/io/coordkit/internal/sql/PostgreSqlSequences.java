@@ -1,7 +1,7 @@
 package io.coordkit.internal.sql;
 
-import io.coordkit.internal.sql.Sequence.Flaw;
-import io.coordkit.internal.sql.Sequence.Position;
+import io.coordkit.internal.sql.ColumnSequence.Flaw;
+import io.coordkit.internal.sql.ColumnSequence.Position;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class PostgreSqlSequences {
 
     private record Found(String name, String literal, long increment, List<Flaw> flaws, boolean isReadable) {}
 
-    static Optional<Sequence> find(Statements sql, Table table, String column) throws SQLException {
+    static Optional<ColumnSequence> find(Statements sql, QualifiedTable table, String column) throws SQLException {
         Found found = sql.first(PostgreSqlSequences::read, FIND, table.qualified(), column)
                 .orElse(null);
         if (found == null) {
@@ -43,7 +43,7 @@ final class PostgreSqlSequences {
         // This statement never moves the sequence back, also if it runs late or twice.
         String advance =
                 "SELECT setval(" + found.literal + ", GREATEST(nextval(" + found.literal + "), " + newest + "))";
-        return Optional.of(new Sequence(table, found.flaws, position, advance));
+        return Optional.of(new ColumnSequence(table, found.flaws, position, advance));
     }
 
     private static Found read(ResultSet row) throws SQLException {
@@ -52,10 +52,10 @@ final class PostgreSqlSequences {
         long increment = row.getLong("seqincrement");
         List<Flaw> flaws = new ArrayList<>();
         if (increment < 0) {
-            flaws.add(new Flaw(Sequence.DESCENDS, alter + " INCREMENT BY 1 NO MAXVALUE"));
+            flaws.add(new Flaw(ColumnSequence.DESCENDS, alter + " INCREMENT BY 1 NO MAXVALUE"));
         }
         if (row.getBoolean("cycles")) {
-            flaws.add(new Flaw(Sequence.CYCLES, alter + " NO CYCLE NO MAXVALUE"));
+            flaws.add(new Flaw(ColumnSequence.CYCLES, alter + " NO CYCLE NO MAXVALUE"));
         }
         if (row.getLong("seqcache") > 1) {
             flaws.add(new Flaw("gives each connection a cache of numbers", alter + " CACHE 1"));

@@ -8,6 +8,6 @@ package io.coordkit.internal.sql;
  * @param freshReads makes each statement and transaction see all earlier commits, also those of other nodes
  * @param ownWrites lifts limits that would refuse Coordkit's own statements. It must not apply to the application's code
  */
-public record ServerTraits(boolean isGalera, Setting freshReads, Setting ownWrites) {
-    public static final ServerTraits ORDINARY = new ServerTraits(false, Setting.NONE, Setting.NONE);
+public record ServerTraits(boolean isGalera, StatementSetting freshReads, StatementSetting ownWrites) {
+    public static final ServerTraits ORDINARY = new ServerTraits(false, StatementSetting.NONE, StatementSetting.NONE);
 }

@@ -129,8 +129,8 @@ public class Statements {
      * its transaction travels with each statement. So it takes no round trip of its own, and no transaction stays open
      * if this process freezes.
      */
-    public final <T> T with(Setting setting, Call<T> statements) throws SQLException {
-        if (setting.equals(Setting.NONE) || (setting.reset().isEmpty() && connection.getAutoCommit())) {
+    public final <T> T with(StatementSetting setting, Call<T> statements) throws SQLException {
+        if (setting.equals(StatementSetting.NONE) || (setting.reset().isEmpty() && connection.getAutoCommit())) {
             return sendingFirst(setting, statements);
         }
         execute(setting.set());
@@ -142,9 +142,9 @@ public class Statements {
     }
 
     /** Sends a setting that ends with its transaction before each of these statements, in the same round trip. */
-    public final <T> T sendingFirst(Setting setting, Call<T> statements) throws SQLException {
+    public final <T> T sendingFirst(StatementSetting setting, Call<T> statements) throws SQLException {
         String outer = prefix;
-        prefix = setting.equals(Setting.NONE) ? outer : setting.set() + "; ";
+        prefix = setting.equals(StatementSetting.NONE) ? outer : setting.set() + "; ";
         try {
             return statements.run();
         } finally {
@@ -153,7 +153,7 @@ public class Statements {
     }
 
     /** Restores the value that a setting has replaced. */
-    public final void reset(Setting setting) {
+    public final void reset(StatementSetting setting) {
         try {
             if (!setting.reset().isEmpty()) {
                 execute(setting.reset());

@@ -18,12 +18,12 @@ import java.util.TreeSet;
 final class TableCheck {
     private final Statements sql;
     private final Dialect dialect;
-    private final Table table;
+    private final QualifiedTable table;
     private final Map<String, String> columns;
     private final List<String> faults = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
 
-    private TableCheck(Statements sql, Table table) throws SQLException {
+    private TableCheck(Statements sql, QualifiedTable table) throws SQLException {
         this.sql = sql;
         this.dialect = sql.dialect();
         this.table = table;
@@ -34,7 +34,7 @@ final class TableCheck {
      * @throws ConfigurationException if the table is missing, if the account may not write to it, or if a difference
      *     can cause wrong results. The message says what to do
      */
-    static void require(Statements sql, Table table, CreateScript script) throws SQLException {
+    static void require(Statements sql, QualifiedTable table, CreateScript script) throws SQLException {
         TableCheck check = new TableCheck(sql, table);
         if (check.columns.isEmpty()) {
             throw new ConfigurationException("Table " + table.shown()
@@ -103,7 +103,7 @@ final class TableCheck {
         try {
             sql.execute(statement + " WHERE 1 = 0");
         } catch (SQLException e) {
-            Failure failure = Failure.of(e);
+            SqlFailureKind failure = SqlFailureKind.of(e);
             if (failure.isForbidden()) {
                 throw new ConfigurationException(
                         "Table " + table.shown() + " cannot be written to: " + e.getMessage() + ". "

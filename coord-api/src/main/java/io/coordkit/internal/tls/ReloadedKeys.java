@@ -29,10 +29,10 @@ final class ReloadedKeys extends X509ExtendedKeyManager {
     /** @param number rises with each renewal */
     record Version(long number, X509ExtendedKeyManager keys) {}
 
-    private final Reloaded<Version> current;
+    private final ReloadedValue<Version> current;
     private final Map<Long, X509ExtendedKeyManager> used = new ConcurrentHashMap<>();
 
-    ReloadedKeys(Reloaded<Version> current) {
+    ReloadedKeys(ReloadedValue<Version> current) {
         this.current = current;
     }
 

@@ -13,9 +13,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Leaves each check, also that of the host name, to the trust manager for the current file. Thread-safe. */
 final class ReloadedTrust extends X509ExtendedTrustManager {
-    private final Reloaded<X509ExtendedTrustManager> current;
+    private final ReloadedValue<X509ExtendedTrustManager> current;
 
-    ReloadedTrust(Reloaded<X509ExtendedTrustManager> current) {
+    ReloadedTrust(ReloadedValue<X509ExtendedTrustManager> current) {
         this.current = current;
     }
 

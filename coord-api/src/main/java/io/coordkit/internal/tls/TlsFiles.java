@@ -21,9 +21,9 @@ public final class TlsFiles {
 
     /** Trusts the authorities in a PEM file. */
     public static TrustManagerFactory trust(Path ca) throws IOException, GeneralSecurityException {
-        return new ReloadedTrust(Reloaded.from(List.of(ca), isRenewal -> {
+        return new ReloadedTrust(ReloadedValue.from(List.of(ca), isRenewal -> {
                     KeyStore store = emptyStore();
-                    for (Certificate authority : Pem.certificates(ca)) {
+                    for (Certificate authority : PemReader.certificates(ca)) {
                         store.setCertificateEntry("ca-" + store.size(), authority);
                     }
                     TrustManagerFactory factory = trustFactory();
@@ -37,9 +37,10 @@ public final class TlsFiles {
     public static KeyManagerFactory keys(Path certificate, Path key) throws IOException, GeneralSecurityException {
         char[] password = "only in memory".toCharArray();
         return keys(List.of(certificate, key), password, isRenewal -> {
-            Certificate[] chain = Pem.certificates(certificate);
+            Certificate[] chain = PemReader.certificates(certificate);
             KeyStore store = emptyStore();
-            store.setKeyEntry("own", Pem.privateKey(key, chain[0].getPublicKey().getAlgorithm()), password, chain);
+            store.setKeyEntry(
+                    "own", PemReader.privateKey(key, chain[0].getPublicKey().getAlgorithm()), password, chain);
             return store;
         });
     }
@@ -49,10 +50,10 @@ public final class TlsFiles {
         return keys(List.of(file), password, isRenewal -> KeyStore.getInstance(file.toFile(), password));
     }
 
-    private static KeyManagerFactory keys(List<Path> files, char[] password, Reloaded.Loader<KeyStore> stores)
+    private static KeyManagerFactory keys(List<Path> files, char[] password, ReloadedValue.Loader<KeyStore> stores)
             throws IOException, GeneralSecurityException {
         AtomicLong versions = new AtomicLong();
-        return new ReloadedKeys(Reloaded.from(files, isRenewal -> {
+        return new ReloadedKeys(ReloadedValue.from(files, isRenewal -> {
                     KeyStore store = stores.load(isRenewal);
                     OwnCertificates.check(store, password, files, isRenewal);
                     KeyManagerFactory factory = keyFactory();

@@ -1,6 +1,6 @@
 package io.coordkit.outbox.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Throttle;
@@ -48,7 +48,7 @@ public final class ServedDestinations {
     public ServedDestinations(Map<String, ? extends Destination> destinations) {
         destinations.forEach((name, destination) ->
                 served.put(MessageLimits.name("destination", name), Objects.requireNonNull(destination, name)));
-        Framework framework = Framework.onClassPath();
+        ApplicationFramework framework = ApplicationFramework.onClassPath();
         destinations.forEach((name, destination) ->
                 framework.requireSynchronous("Destination '" + name + "'", destination, Destination.class));
     }

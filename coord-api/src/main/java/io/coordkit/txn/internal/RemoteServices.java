@@ -66,7 +66,7 @@ public final class RemoteServices {
                 BranchEndpointProvider::schemes,
                 "http://shop:8080/coordkit",
                 "txn-http, txn-grpc");
-        if (!(uri.provider() instanceof Transport transport)) {
+        if (!(uri.provider() instanceof TransportProvider transport)) {
             throw new ConfigurationException(key + " has a scheme by which no log can be asked. Use HTTP or gRPC");
         }
         try {

@@ -1,7 +1,7 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.txn.TxnState;
-import io.coordkit.txn.internal.Cause.Kind;
+import io.coordkit.txn.internal.AttentionCause.Kind;
 import io.coordkit.txn.spi.BranchReply.Code;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * @param shape or {@link #UNREADABLE}, or {@link #DIVERGED}, or empty for a note of another form
  */
-public record StuckTransactions(String shape, long count, Cause.Example oldest) {
+public record StuckTransactions(String shape, long count, AttentionCause.Example oldest) {
     public static final String UNREADABLE = "unreadable";
     public static final String DIVERGED = "diverged";
 
@@ -62,7 +62,7 @@ public record StuckTransactions(String shape, long count, Cause.Example oldest) 
                     .replaceAll(ERROR, "");
         }
         return new StuckTransactions(
-                shape, 1, new Cause.Example(entry.gid(), entry.status().decided(), note));
+                shape, 1, new AttentionCause.Example(entry.gid(), entry.status().decided(), note));
     }
 
     /** Counts the entries of a log that has them in memory. */
@@ -83,13 +83,13 @@ public record StuckTransactions(String shape, long count, Cause.Example oldest) 
     }
 
     private StuckTransactions plus(StuckTransactions other) {
-        Cause.Example older = other.oldest.since().isBefore(oldest.since()) ? other.oldest : oldest;
+        AttentionCause.Example older = other.oldest.since().isBefore(oldest.since()) ? other.oldest : oldest;
         return new StuckTransactions(shape, count + other.count, older);
     }
 
     /** Returns at least one cause. A transaction that waits for two participants is counted for both. */
-    public List<Cause> causes() {
-        List<Cause> causes = new ArrayList<>();
+    public List<AttentionCause> causes() {
+        List<AttentionCause> causes = new ArrayList<>();
         for (String part : shape.split(SEPARATOR, -1)) {
             Matcher branch = BRANCH.matcher(part);
             if (branch.matches()) {
@@ -101,17 +101,19 @@ public record StuckTransactions(String shape, long count, Cause.Example oldest) 
                 : causes.stream().distinct().toList();
     }
 
-    private Cause cause(String participant, String answer) {
+    private AttentionCause cause(String participant, String answer) {
         String name = "Participant '" + participant + "' ";
-        Cause.Example example = new Cause.Example(oldest.id(), oldest.since(), errorOf(participant));
+        AttentionCause.Example example = new AttentionCause.Example(oldest.id(), oldest.since(), errorOf(participant));
         if (answer.startsWith("no participant")) {
-            return new Cause(name + "is not registered at the coordinator", Kind.REPAIR, participant, count, example);
+            return new AttentionCause(
+                    name + "is not registered at the coordinator", Kind.REPAIR, participant, count, example);
         }
         if (!answer.matches("[A-Z_]+")) {
-            return new Cause(name + "has not acknowledged the decision", Kind.REPAIR, participant, count, example);
+            return new AttentionCause(
+                    name + "has not acknowledged the decision", Kind.REPAIR, participant, count, example);
         }
         Kind kind = answer.equals(Code.HEURISTIC.name()) ? Kind.CHECK : Kind.REPAIR;
-        return new Cause(name + "refuses the decision with " + answer, kind, participant, count, example);
+        return new AttentionCause(name + "refuses the decision with " + answer, kind, participant, count, example);
     }
 
     /** Returns the part of the oldest note that is about this participant. */
@@ -124,11 +126,13 @@ public record StuckTransactions(String shape, long count, Cause.Example oldest) 
                 .orElse(oldest.error());
     }
 
-    private Cause withoutParticipant() {
+    private AttentionCause withoutParticipant() {
         return switch (shape) {
-            case UNREADABLE -> new Cause("This version cannot read the log's entry", Kind.CHECK, "", count, oldest);
-            case DIVERGED -> new Cause("A branch has ended against the decision", Kind.CHECK, "", count, oldest);
-            default -> new Cause("The coordinator has given up", Kind.REPAIR, "", count, oldest);
+            case UNREADABLE ->
+                new AttentionCause("This version cannot read the log's entry", Kind.CHECK, "", count, oldest);
+            case DIVERGED ->
+                new AttentionCause("A branch has ended against the decision", Kind.CHECK, "", count, oldest);
+            default -> new AttentionCause("The coordinator has given up", Kind.REPAIR, "", count, oldest);
         };
     }
 }

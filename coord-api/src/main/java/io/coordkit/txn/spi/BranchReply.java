@@ -1,7 +1,7 @@
 package io.coordkit.txn.spi;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -73,7 +73,7 @@ public sealed interface BranchReply {
                         .warn(
                                 "The business code '{}' is left out of a refusal. Use 1 to 23 ASCII letters, digits,"
                                         + " hyphens and underscores",
-                                LogText.brief(Secrets.hide(given)));
+                                LogText.brief(SecretMasking.hide(given)));
             }
             return new Refused(code, reason());
         }

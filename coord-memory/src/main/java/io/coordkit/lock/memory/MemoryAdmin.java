@@ -4,7 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
-import io.coordkit.lock.memory.MemoryCandidacy.LockKey;
+import io.coordkit.lock.memory.MemoryRequest.LockKey;
 import io.coordkit.lock.memory.MemoryStore.Reply;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;

@@ -37,12 +37,12 @@ final class MemoryBackend implements LockBackend {
 
     @Override
     public Candidacy stand(String name, Duration ttl, Runnable wake) {
-        return MemoryCandidacy.forMutex(store, name, ttl, wake);
+        return MemoryRequest.forMutex(store, name, ttl, wake);
     }
 
     @Override
     public Optional<ReadWriteBackend> readWrite() {
-        return Optional.of((name, access, ttl, wake) -> MemoryCandidacy.toShare(store, name, access, ttl, wake));
+        return Optional.of((name, access, ttl, wake) -> MemoryRequest.toShare(store, name, access, ttl, wake));
     }
 
     @Override
@@ -53,7 +53,7 @@ final class MemoryBackend implements LockBackend {
     @Override
     public List<CompletionStage<Renewal>> renew(List<Candidacy> due) {
         return due.stream()
-                .map(candidacy -> ((MemoryCandidacy) candidacy).renew())
+                .map(candidacy -> ((MemoryRequest) candidacy).renew())
                 .toList();
     }
 

@@ -29,14 +29,14 @@ final class MemoryLock {
         private @Nullable String revoked;
     }
 
-    private final Map<MemoryCandidacy, Entry> queue = new LinkedHashMap<>();
+    private final Map<MemoryRequest, Entry> queue = new LinkedHashMap<>();
     private long lastGrant; // the grant of the last writer, which later readers share
 
     /**
      * Adds the request to the end of the queue, unless it is already in the queue. In both cases, the request expires
      * one TTL from now, unless it has a longer lease.
      */
-    void enter(MemoryCandidacy candidacy, long now) {
+    void enter(MemoryRequest candidacy, long now) {
         removeExpired(now);
         long end = now + candidacy.ttl().toNanos();
         Entry entry = queue.computeIfAbsent(candidacy, key -> new Entry());
@@ -46,9 +46,9 @@ final class MemoryLock {
     }
 
     /** Whether this request may have the lock now; false if the request is not in the queue. */
-    boolean mayHold(MemoryCandidacy candidacy) {
+    boolean mayHold(MemoryRequest candidacy) {
         boolean writerAhead = false;
-        for (MemoryCandidacy ahead : queue.keySet()) {
+        for (MemoryRequest ahead : queue.keySet()) {
             if (ahead == candidacy) {
                 return true;
             }
@@ -64,7 +64,7 @@ final class MemoryLock {
      * Gives the lock to a request that may have it. Returns the grant: the number from which the fencing token is made.
      * Repeated calls return the same grant. A reader gets the grant of the last writer.
      */
-    long grant(MemoryCandidacy candidacy, long now, LongSupplier next) {
+    long grant(MemoryRequest candidacy, long now, LongSupplier next) {
         Entry entry = queue.get(candidacy);
         if (entry == null) {
             throw new IllegalStateException("the request is not in the queue of the lock");
@@ -90,7 +90,7 @@ final class MemoryLock {
 
     /** Renews the lock of this holder for the given time. Returns null, or the reason why the renewal is refused. */
     @Nullable
-    String extend(MemoryCandidacy holder, Duration time, long now) {
+    String extend(MemoryRequest holder, Duration time, long now) {
         removeExpired(now);
         Entry entry = queue.get(holder);
         if (entry == null || entry.grant == 0) {
@@ -148,13 +148,13 @@ final class MemoryLock {
         return holder(id).map(holder -> queue.remove(holder.getKey()) != null).orElse(false);
     }
 
-    private Optional<Map.Entry<MemoryCandidacy, Entry>> holder(String id) {
+    private Optional<Map.Entry<MemoryRequest, Entry>> holder(String id) {
         return queue.entrySet().stream()
                 .filter(each -> each.getValue().grant != 0 && each.getKey().id().equals(id))
                 .findFirst();
     }
 
-    void leave(MemoryCandidacy candidacy) {
+    void leave(MemoryRequest candidacy) {
         queue.remove(candidacy);
     }
 
@@ -165,7 +165,7 @@ final class MemoryLock {
     Runnable wakeNext() {
         List<Runnable> wakes = new ArrayList<>();
         boolean first = true;
-        for (Map.Entry<MemoryCandidacy, Entry> each : queue.entrySet()) {
+        for (Map.Entry<MemoryRequest, Entry> each : queue.entrySet()) {
             boolean reader = each.getKey().isReader();
             if ((reader || first) && each.getValue().grant == 0 && !each.getValue().woken) {
                 each.getValue().woken = true;

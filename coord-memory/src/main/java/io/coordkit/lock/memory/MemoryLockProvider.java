@@ -2,7 +2,7 @@ package io.coordkit.lock.memory;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.DryRun;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -44,7 +44,7 @@ public final class MemoryLockProvider implements LockBackendProvider {
         Path eraFile = settings.text("era-file")
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .orElse(null);
-        if (Rehearsal.isOn()) {
+        if (DryRun.isOn()) {
             return start(name, null).backend(); // the file counts real starts only
         }
         Shared shared = STORES.computeIfAbsent(name, key -> new Shared(start(key, eraFile), eraFile));
@@ -56,7 +56,7 @@ public final class MemoryLockProvider implements LockBackendProvider {
     }
 
     private static MemoryLocks start(String name, @Nullable Path eraFile) {
-        int era = eraFile == null ? 0 : EraFile.raise(eraFile);
+        int era = eraFile == null ? 0 : StartCountFile.raise(eraFile);
         return new MemoryLocks(new MemoryStore(name, System::nanoTime, era), null);
     }
 

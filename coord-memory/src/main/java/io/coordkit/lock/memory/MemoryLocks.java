@@ -69,7 +69,7 @@ public final class MemoryLocks {
      *     starts
      */
     public static MemoryLocks counting(Path eraFile) {
-        return new MemoryLocks(new MemoryStore(anyName(), System::nanoTime, EraFile.raise(eraFile)), null);
+        return new MemoryLocks(new MemoryStore(anyName(), System::nanoTime, StartCountFile.raise(eraFile)), null);
     }
 
     /**

@@ -2,7 +2,7 @@ package io.coordkit.lock.memory;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.lock.LockStatus;
-import io.coordkit.lock.memory.MemoryCandidacy.LockKey;
+import io.coordkit.lock.memory.MemoryRequest.LockKey;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
@@ -51,7 +51,7 @@ final class MemoryStore {
     /** An answer to a client, and the action that the caller must run afterwards to notify waiting clients. */
     record Reply<T>(T answer, Runnable wake) {}
 
-    synchronized Reply<Answer> request(MemoryCandidacy candidacy) {
+    synchronized Reply<Answer> request(MemoryRequest candidacy) {
         requireUp();
         MemoryLock lock = locks.computeIfAbsent(candidacy.key(), key -> new MemoryLock());
         long now = nanoTicker.getAsLong();
@@ -62,7 +62,7 @@ final class MemoryStore {
         return new Reply<>(answer, lock.wakeNext());
     }
 
-    synchronized Renewal renew(MemoryCandidacy candidacy, Duration time) {
+    synchronized Renewal renew(MemoryRequest candidacy, Duration time) {
         requireUp();
         MemoryLock lock = locks.get(candidacy.key());
         String refusal = lock == null
@@ -71,7 +71,7 @@ final class MemoryStore {
         return refusal == null ? new Renewal.Extended(time) : new Renewal.Gone(refusal);
     }
 
-    synchronized Runnable abandon(MemoryCandidacy candidacy) {
+    synchronized Runnable abandon(MemoryRequest candidacy) {
         requireUp();
         MemoryLock lock = locks.get(candidacy.key());
         if (lock == null) {

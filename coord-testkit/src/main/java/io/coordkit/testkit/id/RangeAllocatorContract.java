@@ -261,7 +261,7 @@ public abstract class RangeAllocatorContract {
     @Test
     final void I45_wrongPasswordIsReportedWhenTheStoreIsOpened_withoutThePassword() {
         if (refusesPasswords()) {
-            Refusals.assertReportedOnOpen(this::openWith);
+            WrongPasswordChecks.assertReportedOnOpen(this::openWith);
         } else {
             Conformance.notPromised(getClass(), "passwords", "I45");
         }

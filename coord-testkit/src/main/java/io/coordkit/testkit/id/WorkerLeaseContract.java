@@ -322,7 +322,7 @@ public abstract class WorkerLeaseContract {
     @Rule
     final void I46_wrongPasswordIsReportedWhenTheStoreIsOpened_withoutThePassword() {
         if (refusesPasswords()) {
-            Refusals.assertReportedOnOpen(this::openWith);
+            WrongPasswordChecks.assertReportedOnOpen(this::openWith);
         } else {
             Conformance.notPromised(getClass(), "passwords", "I46");
         }

@@ -114,17 +114,17 @@ public abstract class LockCrowdContract {
      */
     private double commandsPerHandOver(int candidates) throws Exception {
         String name = "crowd:" + UUID.randomUUID();
-        BlockingQueue<QueuedCandidate> granted = new LinkedBlockingQueue<>();
-        List<QueuedCandidate> crowd = new ArrayList<>();
+        BlockingQueue<QueuedRequest> granted = new LinkedBlockingQueue<>();
+        List<QueuedRequest> crowd = new ArrayList<>();
         for (int i = 0; i <= candidates; i++) {
             LockBackend backend = openBackend();
             opened.add(backend);
-            crowd.add(new QueuedCandidate(backend, name, TTL, granted));
+            crowd.add(new QueuedRequest(backend, name, TTL, granted));
         }
-        QueuedCandidate holder = crowd.get(0);
+        QueuedRequest holder = crowd.get(0);
         holder.enter(patience());
         assertThat(granted.poll()).as("the first grant").isSameAs(holder);
-        for (QueuedCandidate each : crowd.subList(1, crowd.size())) {
+        for (QueuedRequest each : crowd.subList(1, crowd.size())) {
             each.enter(patience());
         }
         assertThat(granted).as("granted beside the holder").isEmpty();

@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests read-write locks, if the backend promises them. Part of {@link LockBackendContract}. */
-abstract class ReadWriteRules extends FamilyRules {
+abstract class ReadWriteRules extends MultiLockAndLeaderRules {
     private static final int ROUNDS = 15;
 
     /** A client of the read-write lock that shares only the store with other clients, as in another process. */

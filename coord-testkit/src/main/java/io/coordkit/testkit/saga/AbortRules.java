@@ -33,7 +33,7 @@ abstract class AbortRules extends ProcessRules {
                 .step(steps.of(Kind.REMOTE, "d"))
                 .step(steps.local("never"));
         steps.first("d", ScriptedSteps::refuse);
-        Gate inCompensation = hold("undo c");
+        ThreadGate inCompensation = hold("undo c");
         steps.first("undo b", ScriptedSteps::fail);
         steps.first("undo a", ScriptedSteps::refuse);
         SagaRun run = process(saga).start(saga, id, "");
@@ -54,7 +54,7 @@ abstract class AbortRules extends ProcessRules {
     @Test
     final void G7_anyProcessCanCancel_andARunningLocalStepIsRolledBack() throws Exception {
         Saga<String> saga = saga(1).step(steps.local("a")).step(steps.local("b"));
-        Gate inStep = hold("b");
+        ThreadGate inStep = hold("b");
         Sagas owner = process(saga);
         SagaRun run = owner.start(saga, id, "");
         awaitArrival(inStep);
@@ -90,7 +90,7 @@ abstract class AbortRules extends ProcessRules {
     /** Returns the calls of a saga that is cancelled while the first call of its second step gets no answer. */
     private List<String> cancelDuringACall(Sagas sagas, Kind kind, Runnable repeat) throws InterruptedException {
         Saga<String> saga = saga(++lastVersion).step(steps.local("a")).step(steps.of(kind, "b"));
-        Gate inCall = gate();
+        ThreadGate inCall = gate();
         steps.calls.clear();
         steps.first("b", inCall::pass, repeat);
         SagaRun run = sagas.register(saga).start(saga, id + lastVersion, "");
@@ -144,7 +144,7 @@ abstract class AbortRules extends ProcessRules {
         Sagas other = bystander();
         for (Kind kind : List.of(Kind.LOCAL, Kind.REMOTE, Kind.REPEATS_ANSWERS)) {
             String pivot = kind.name();
-            Gate inPivot = gate();
+            ThreadGate inPivot = gate();
             steps.first(
                     pivot,
                     () -> {

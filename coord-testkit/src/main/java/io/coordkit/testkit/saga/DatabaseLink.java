@@ -15,13 +15,13 @@ final class DatabaseLink {
         ANSWER
     }
 
-    private volatile @Nullable Gate pause;
+    private volatile @Nullable ThreadGate pause;
     private volatile @Nullable Failure next;
 
     private record Failure(Thread thread, Loss loss) {}
 
     /** From now on, the process can begin no statement until the gate opens. */
-    void pauseAt(Gate gate) {
+    void pauseAt(ThreadGate gate) {
         pause = gate;
     }
 
@@ -57,7 +57,7 @@ final class DatabaseLink {
     }
 
     private void awaitEndOfPause() {
-        Gate gate = pause;
+        ThreadGate gate = pause;
         if (gate != null) {
             gate.pass();
         }

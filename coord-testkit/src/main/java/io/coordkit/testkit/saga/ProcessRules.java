@@ -88,8 +88,8 @@ abstract class ProcessRules extends ValueRules {
         Saga<String> saga =
                 saga(1).step(steps.local("a")).step(steps.of(Kind.REMOTE, "b")).step(steps.local("c"));
         steps.first("c", ScriptedSteps::refuse);
-        Gate inAction = hold("b");
-        Gate inCompensation = hold("undo b");
+        ThreadGate inAction = hold("b");
+        ThreadGate inCompensation = hold("undo b");
         DatabaseLink first = new DatabaseLink();
         DatabaseLink second = new DatabaseLink();
         Sagas owner = process(first, saga, "lease", SHORT.toString());
@@ -116,7 +116,7 @@ abstract class ProcessRules extends ValueRules {
     @Test
     final void G14_aLivingProcessKeepsItsSaga_untilItCloses() throws Exception {
         Saga<String> saga = saga(1).step(steps.local("a")).step(steps.local("b"));
-        Gate inStep = hold("a");
+        ThreadGate inStep = hold("a");
         steps.on("b", attempt -> ScriptedSteps.fail());
         Sagas owner = process(saga);
         owner.start(saga, id, "");
@@ -135,30 +135,30 @@ abstract class ProcessRules extends ValueRules {
     final void G15_aPausedOwnerThatWakesUp_changesNothing() throws Exception {
         Saga<String> writes = saga(1).step(steps.local("a")).step(steps.of(Kind.REMOTE, "after-a"));
         Saga<String> calls = saga(2).step(steps.of(Kind.REMOTE, "b")).step(steps.of(Kind.REMOTE, "after-b"));
-        Gate inLocalStep = hold("a");
-        Gate inCall = gate();
+        ThreadGate inLocalStep = hold("a");
+        ThreadGate inCall = gate();
         steps.first("b", () -> {
             inCall.pass();
             ScriptedSteps.refuse();
         });
-        List<Gate> inNextSteps = List.of(hold("after-a"), hold("after-b"));
+        List<ThreadGate> inNextSteps = List.of(hold("after-a"), hold("after-b"));
         DatabaseLink link = new DatabaseLink();
         Sagas old = process(link, writes, "lease", SHORT.toString()).register(calls);
         old.start(writes, id, "");
         old.start(calls, id + "-2", "");
         awaitArrival(inLocalStep);
         awaitArrival(inCall);
-        Gate pause = gate();
+        ThreadGate pause = gate();
         link.pauseAt(pause);
         Sagas heir = process(writes).register(calls);
         inNextSteps.forEach(this::awaitArrival);
 
-        List.of(pause, inLocalStep, inCall).forEach(Gate::open);
+        List.of(pause, inLocalStep, inCall).forEach(ThreadGate::open);
         pauseAMoment();
         old.close();
         assertAt(details(heir, id), SagaState.RUNNING, "after-a");
         assertAt(details(heir, id + "-2"), SagaState.RUNNING, "after-b");
-        inNextSteps.forEach(Gate::open);
+        inNextSteps.forEach(ThreadGate::open);
         awaitEnd(find(heir, id), SagaState.COMPLETED);
         awaitEnd(find(heir, id + "-2"), SagaState.COMPLETED);
         // The code of a local step may run again after a serialization failure. Only its effects count.
@@ -218,7 +218,7 @@ abstract class ProcessRules extends ValueRules {
     final void G17_aSagaIsDeleted_onlyAfterItsParticipantsKnowOfItsEnd() throws Exception {
         Saga<String> saga = saga(1).step(steps.of(Kind.REMOTE, "a")).step(steps.local("b"));
         Saga<String> alone = saga(2).step(steps.local("c"));
-        Gate inLastStep = hold("b");
+        ThreadGate inLastStep = hold("b");
         steps.on(ScriptedSteps.FORGET, attempt -> ScriptedSteps.fail());
         Sagas sagas = process(saga, "retention", SHORT.toString()).register(alone);
         SagaRun run = sagas.start(saga, id, "");

@@ -40,7 +40,7 @@ public abstract class SagaContract extends AbortRules {
     final void G1_anIdStartsOneSaga_whichIsStoredBeforeItsFirstAction() throws Exception {
         Saga<String> saga = saga(1).step(steps.of(Kind.REMOTE, "a"));
         Saga<String> another = Saga.named(id + "-other", 1, Codec.text()).step(steps.local("b"));
-        Gate inAction = hold("a");
+        ThreadGate inAction = hold("a");
         Sagas first = process(saga);
         Sagas second = process(saga).register(another);
         assertThat(first.find(id)).isEmpty();
@@ -97,7 +97,7 @@ public abstract class SagaContract extends AbortRules {
                 Codec.text(),
                 (step, input) -> step.result(a) + step.result(b) + steps.call("c"));
         Saga<String> saga = saga(1).then(a).then(b).then(c);
-        Gate inLastStep = hold("c");
+        ThreadGate inLastStep = hold("c");
         SagaRun run = process(saga).start(saga, id, "\u20ac");
         awaitArrival(inLastStep);
         SagaRun elsewhere = find(bystander(), id);

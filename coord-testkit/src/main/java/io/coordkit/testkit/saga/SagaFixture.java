@@ -37,7 +37,7 @@ public abstract class SagaFixture {
     final String id = "t" + UUID.randomUUID().toString().replace("-", "");
 
     private final List<Sagas> processes = new ArrayList<>();
-    private final List<Gate> gates = new ArrayList<>();
+    private final List<ThreadGate> gates = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init") // set before each test
     ScriptedSteps steps;
@@ -80,7 +80,7 @@ public abstract class SagaFixture {
 
     @AfterEach
     final void closeAll() {
-        gates.forEach(Gate::open);
+        gates.forEach(ThreadGate::open);
         processes.forEach(Sagas::close);
     }
 
@@ -119,15 +119,15 @@ public abstract class SagaFixture {
     }
 
     /** Returns a gate that opens at the end of the test at the latest. */
-    final Gate gate() {
-        Gate gate = new Gate();
+    final ThreadGate gate() {
+        ThreadGate gate = new ThreadGate();
         gates.add(gate);
         return gate;
     }
 
     /** Returns a gate at which the first attempt of a call waits. */
-    final Gate hold(String call) {
-        Gate gate = gate();
+    final ThreadGate hold(String call) {
+        ThreadGate gate = gate();
         steps.first(call, gate::pass);
         return gate;
     }
@@ -136,7 +136,7 @@ public abstract class SagaFixture {
         Patiently.await(what, patience(), condition);
     }
 
-    final void awaitArrival(Gate gate) {
+    final void awaitArrival(ThreadGate gate) {
         await("a call at the gate", gate::isReached);
     }
 

@@ -115,7 +115,7 @@ public final class EtcdServer extends HostedServer {
     }
 
     private static Function<Member, ServerHost> processes(String cluster, String... options) {
-        String binary = Programs.find("etcd", "etcd-server").toString();
+        String binary = InstalledPrograms.find("etcd", "etcd-server").toString();
         ServerProgram program = ServerProgram.asking("etcd", "the program " + binary, List.of(binary, "--version"));
         return member -> {
             Path directory = TemporaryDirectory.create("coordkit-etcd-");

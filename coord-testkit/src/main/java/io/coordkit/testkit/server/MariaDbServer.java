@@ -64,7 +64,7 @@ public final class MariaDbServer extends SqlServer {
     }
 
     private static String program(String name) {
-        return Programs.find(name, "mariadb-server").toString();
+        return InstalledPrograms.find(name, "mariadb-server").toString();
     }
 
     private static MariaDbServer ready(MariaDbServer server) {

@@ -74,7 +74,7 @@ public final class MySqlServer extends SqlServer {
      * @throws IllegalStateException if there is no such program, or if it belongs to MariaDB
      */
     static Path program() {
-        Path program = Programs.find("mysqld", "mysql-server-core (only in Debian unstable)");
+        Path program = InstalledPrograms.find("mysqld", "mysql-server-core (only in Debian unstable)");
         ServerProgram.requireNot("MariaDB", program);
         return program;
     }

@@ -79,7 +79,7 @@ public final class PgBouncer extends HostedServer {
 
     private static String programOrSkip() {
         try {
-            return Programs.find("pgbouncer", "pgbouncer").toString();
+            return InstalledPrograms.find("pgbouncer", "pgbouncer").toString();
         } catch (IllegalStateException missing) {
             return Assumptions.abort(missing::getMessage);
         }

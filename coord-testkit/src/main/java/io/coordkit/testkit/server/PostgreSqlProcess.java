@@ -62,12 +62,12 @@ final class PostgreSqlProcess extends ProcessHost {
                         .max(Comparator.comparing(
                                 version -> Integer.valueOf(version.getFileName().toString())))
                         .map(version -> version.resolve("bin").resolve(name))
-                        .orElseGet(() -> Programs.find(name, "postgresql"));
+                        .orElseGet(() -> InstalledPrograms.find(name, "postgresql"));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        return Programs.find(name, "postgresql");
+        return InstalledPrograms.find(name, "postgresql");
     }
 
     /** The signal for a shutdown that does not wait until all clients have disconnected. */

@@ -29,7 +29,7 @@ record RedisProgram(Path path, ServerProgram description) {
      * @throws IllegalStateException if the program is missing; the message names the package to install
      */
     static RedisProgram installed() {
-        Path path = Programs.find("redis-server", "redis-server");
+        Path path = InstalledPrograms.find("redis-server", "redis-server");
         return new RedisProgram(
                 path, ServerProgram.asking("Redis", "the program " + path, List.of(path.toString(), "--version")));
     }

@@ -72,7 +72,7 @@ enum ServerKind {
     }
 
     private static Optional<String> missing(String program, String debianPackage) {
-        return missing(() -> Programs.find(program, debianPackage));
+        return missing(() -> InstalledPrograms.find(program, debianPackage));
     }
 
     private static Optional<String> missing(Runnable search) {

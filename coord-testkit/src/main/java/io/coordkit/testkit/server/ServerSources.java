@@ -32,7 +32,7 @@ record ServerSources(
                 ServerSource.order(System.getProperty(ServerSource.PROPERTY, "")),
                 variable -> Optional.ofNullable(System.getenv(variable)),
                 ServerKind::missingProgram,
-                Containers::missing);
+                DockerSupport::missing);
     }
 
     /**

@@ -25,7 +25,7 @@ final class ZooKeeperJars {
             return DEBIAN + FOR_TLS;
         }
         return Stream.of("zkServer.sh", "zkServer")
-                .flatMap(script -> Programs.search(script).flatMap(ZooKeeperJars::beside).stream())
+                .flatMap(script -> InstalledPrograms.search(script).flatMap(ZooKeeperJars::beside).stream())
                 .findFirst()
                 .orElseThrow(() -> MissingServer.because("zkServer.sh is not on the PATH, and " + DEBIAN
                         + " is missing; install ZooKeeper, on Debian with: apt-get install zookeeper"));

@@ -163,7 +163,7 @@ public final class ZooKeeperServer extends HostedServer {
 
     private static Hosts processes(Map<String, String> environment) {
         String jars = ZooKeeperJars.classPath();
-        Path java = Programs.find("java", "default-jre-headless");
+        Path java = InstalledPrograms.find("java", "default-jre-headless");
         ServerProgram program = ServerProgram.asking("ZooKeeper", "the jars " + jars, versionCommand(java, jars));
         return (member, configuration) -> {
             Path directory = TemporaryDirectory.create("coordkit-zookeeper-");

@@ -24,17 +24,17 @@ final class CarelessPool extends DataSource {
     private volatile boolean mayChangeSchema;
     private volatile boolean isShutDown;
 
-    CarelessPool(Account account, LastUser lastUser) {
+    CarelessPool(SchemaAccount account, LastUser lastUser) {
         this.lastUser = lastUser;
         setUrl(account.jdbcUrl());
         setDriverClassName(driver(account));
-        setMaxActive(SetUp.POOL_SIZE);
-        setMaxIdle(SetUp.POOL_SIZE);
+        setMaxActive(ConnectionSetUp.POOL_SIZE);
+        setMaxIdle(ConnectionSetUp.POOL_SIZE);
         setMinIdle(0);
         setInitialSize(0);
     }
 
-    private static String driver(Account account) {
+    private static String driver(SchemaAccount account) {
         try {
             return DriverManager.getDriver(account.jdbcUrl()).getClass().getName();
         } catch (SQLException e) {

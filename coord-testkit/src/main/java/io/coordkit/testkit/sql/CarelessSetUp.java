@@ -8,12 +8,12 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /** Rule S1: pools that hand out each connection as its last user has left it. */
-final class CarelessSetUp implements SetUp {
-    private final Account account;
+final class CarelessSetUp implements ConnectionSetUp {
+    private final SchemaAccount account;
     private final LastUser lastUser;
     private final Queue<CarelessPool> pools = new ConcurrentLinkedQueue<>();
 
-    CarelessSetUp(Account account) {
+    CarelessSetUp(SchemaAccount account) {
         this.account = account;
         this.lastUser = new LastUser(account);
         lastUser.createTable();

@@ -17,17 +17,17 @@ import javax.sql.DataSource;
  * Rule S3: partitioned tables, and pools whose connections the callers hold. As soon as the backend is open, the
  * callers take every connection that is free or becomes free. They keep it until the end of the test.
  */
-final class CrowdedSetUp implements SetUp {
-    private final Account account;
+final class CrowdedSetUp implements ConnectionSetUp {
+    private final SchemaAccount account;
     private final HikariPools pools = new HikariPools();
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private final Queue<Connection> held = new ConcurrentLinkedQueue<>();
 
     /** @param createTables creates the backend's tables at a JDBC URL */
-    CrowdedSetUp(Account account, Consumer<String> createTables) {
+    CrowdedSetUp(SchemaAccount account, Consumer<String> createTables) {
         this.account = account;
         createTables.accept(account.jdbcUrl());
-        Partitions.partitionAll(account);
+        TablePartitions.partitionAll(account);
     }
 
     @Override

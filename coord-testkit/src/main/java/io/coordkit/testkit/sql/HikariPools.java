@@ -14,7 +14,7 @@ final class HikariPools implements AutoCloseable {
     HikariDataSource open(String jdbcUrl, Consumer<HikariConfig> settings) {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(jdbcUrl);
-        config.setMaximumPoolSize(SetUp.POOL_SIZE);
+        config.setMaximumPoolSize(ConnectionSetUp.POOL_SIZE);
         config.setMinimumIdle(0);
         settings.accept(config);
         HikariDataSource pool = new HikariDataSource(config);

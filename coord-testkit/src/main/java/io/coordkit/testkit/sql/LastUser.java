@@ -17,11 +17,11 @@ final class LastUser {
         IN_ANOTHER_SCHEMA_WITH_AN_UNCOMMITTED_WRITE
     }
 
-    private final Account account;
+    private final SchemaAccount account;
     private final String table;
     private final AtomicInteger turn = new AtomicInteger();
 
-    LastUser(Account account) {
+    LastUser(SchemaAccount account) {
         this.account = account;
         this.table = account.name() + ".abandoned";
     }
@@ -45,7 +45,7 @@ final class LastUser {
         endTransaction(connection);
         boolean elsewhere = left == Left.IN_ANOTHER_SCHEMA || left == Left.IN_ANOTHER_SCHEMA_WITH_AN_UNCOMMITTED_WRITE;
         if (account.isOnPostgreSql()) {
-            Account.execute(
+            SchemaAccount.execute(
                     connection, elsewhere && mayChangeSchema ? "SET search_path = public" : "RESET search_path");
         } else {
             connection.setCatalog(elsewhere && mayChangeSchema ? "information_schema" : account.name());
@@ -89,13 +89,13 @@ final class LastUser {
     }
 
     private void write(Connection connection) throws SQLException {
-        Account.execute(connection, "INSERT INTO " + table + " VALUES (1)");
+        SchemaAccount.execute(connection, "INSERT INTO " + table + " VALUES (1)");
     }
 
     private void writeAndFail(Connection connection) throws SQLException {
         write(connection);
         try {
-            Account.execute(connection, "SELECT missing FROM " + table);
+            SchemaAccount.execute(connection, "SELECT missing FROM " + table);
         } catch (SQLException expected) {
             // PostgreSQL now refuses all statements until the rollback.
         }

@@ -10,13 +10,13 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Rule S2: pools without auto-commit, and SERIALIZABLE by default. On PostgreSQL, they connect to a PgBouncer. */
-final class StrictSetUp implements SetUp {
-    private final Account account;
+final class StrictSetUp implements ConnectionSetUp {
+    private final SchemaAccount account;
     private final HikariPools pools = new HikariPools();
     /** Not a shared one, because that would keep the sessions of all earlier accounts open. */
     private final @Nullable PgBouncer bouncer;
 
-    StrictSetUp(Account account) {
+    StrictSetUp(SchemaAccount account) {
         this.account = account;
         if (account.server() instanceof PostgreSqlServer server) {
             account.execute("ALTER ROLE CURRENT_USER SET default_transaction_isolation = 'serializable'");

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Surroundings implements AutoCloseable {
     private final SqlServer server;
-    private final Function<Account, SetUp> kind;
+    private final Function<SchemaAccount, ConnectionSetUp> kind;
     private final Queue<Surroundings> others = new ConcurrentLinkedQueue<>();
     private final ReentrantLock creation = new ReentrantLock();
     private volatile @Nullable Created created;
 
-    private record Created(Account account, SetUp setUp) {}
+    private record Created(SchemaAccount account, ConnectionSetUp setUp) {}
 
-    Surroundings(SqlServer server, Function<Account, SetUp> kind) {
+    Surroundings(SqlServer server, Function<SchemaAccount, ConnectionSetUp> kind) {
         this.server = server;
         this.kind = kind;
     }
@@ -70,7 +70,7 @@ public final class Surroundings implements AutoCloseable {
         try {
             Created known = created;
             if (known == null) {
-                Account account = Account.create(server);
+                SchemaAccount account = SchemaAccount.create(server);
                 known = new Created(account, kind.apply(account));
                 created = known;
             }

@@ -64,7 +64,7 @@ public abstract class SurroundingsContract {
         runIn(account -> new CrowdedSetUp(account, this::createTables));
     }
 
-    private void runIn(Function<Account, SetUp> setUp) {
+    private void runIn(Function<SchemaAccount, ConnectionSetUp> setUp) {
         Supplier<Surroundings> fresh = () -> new Surroundings(server(), setUp);
         List<Object> tests = tests(fresh.get());
         assertThat(tests).as("tests").isNotEmpty();

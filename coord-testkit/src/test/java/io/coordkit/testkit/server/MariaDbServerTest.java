@@ -53,7 +53,7 @@ final class MariaDbServerTest {
 
     @Test
     void missingProgram_isNamedWithItsPackage() {
-        assertThatThrownBy(() -> Programs.find("no-such-program", "mariadb-server"))
+        assertThatThrownBy(() -> InstalledPrograms.find("no-such-program", "mariadb-server"))
                 .hasMessageContaining("no-such-program")
                 .hasMessageContaining("apt-get install mariadb-server");
     }

@@ -115,7 +115,7 @@ class MissingServersTest {
     @Test
     @ClearSystemProperty(key = MissingServer.SKIP)
     void inOtherProjects_aMissingServerIsAFailure() {
-        assertThatIllegalStateException().isThrownBy(() -> Programs.find("no-such-server", "its-package"));
+        assertThatIllegalStateException().isThrownBy(() -> InstalledPrograms.find("no-such-server", "its-package"));
     }
 
     @ParameterizedTest

@@ -110,7 +110,7 @@ class ServersTest {
     /** On Debian, MariaDB also has a program called mysqld. */
     @Test
     void mariaDbIsNotAcceptedAsMySql() {
-        Path mariaDb = Programs.find("mariadbd", "mariadb-server");
+        Path mariaDb = InstalledPrograms.find("mariadbd", "mariadb-server");
         assertThatThrownBy(() -> ServerProgram.requireNot("MariaDB", mariaDb))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("is a MariaDB");

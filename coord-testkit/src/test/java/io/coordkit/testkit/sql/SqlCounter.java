@@ -82,8 +82,8 @@ final class SqlCounter implements AutoCloseable {
         connection.setReadOnly(readOnly && fault == S1_STAYS_READ_ONLY);
         connection.setAutoCommit(false);
         try {
-            Account.execute(connection, statement);
-            String answer = Account.query(connection, query).get(0);
+            SchemaAccount.execute(connection, statement);
+            String answer = SchemaAccount.query(connection, query).get(0);
             connection.commit();
             return answer;
         } finally {

@@ -67,7 +67,7 @@ class SurroundingsContractSelfTest {
         private CompletableFuture<Integer> nextAfterAnotherWriter(SqlCounter counter) throws SQLException {
             try (Connection other = DriverManager.getConnection(surroundings.jdbcUrl())) {
                 other.setAutoCommit(false);
-                Account.execute(other, "UPDATE counter SET n = n + 1 WHERE id = 1");
+                SchemaAccount.execute(other, "UPDATE counter SET n = n + 1 WHERE id = 1");
                 CompletableFuture<Integer> next = CompletableFuture.supplyAsync(() -> counter.next(1));
                 String waiting =
                         "SELECT pid FROM pg_stat_activity WHERE usename = current_user AND wait_event_type = 'Lock'";

@@ -37,7 +37,7 @@ record DailyView(String tag, long counterLimit, Supplier<IdView> today, Runnable
                         counter.next(),
                         Math.min(counter.left(), Math.max(0, counterLimit - counter.next())),
                         counter.step(),
-                        counter.trouble()))
+                        counter.problem()))
                 .toList();
     }
 

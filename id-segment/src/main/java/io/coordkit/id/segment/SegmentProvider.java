@@ -10,8 +10,8 @@ import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.OpenedLater;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.DryRun;
+import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.observe.CoordObserver;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -44,7 +44,7 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
             RangeAllocator allocator = allocator(settings, digits);
             try {
                 Segments segments = Segments.over(allocator, options, observer);
-                Rehearsal.end(settings);
+                DryRun.end(settings);
                 IdGenerator ids =
                         digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
                 return new OwningIds(ids, segments, allocator);
@@ -61,7 +61,8 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
     @Override
     public IdView view(String tag, Settings settings) {
         Optional<Integer> digits = digits(settings);
-        OpenedLater<RangeAllocator> store = new OpenedLater<>(() -> allocator(settings, digits), RangeAllocator::close);
+        LazyStoreConnection<RangeAllocator> store =
+                new LazyStoreConnection<>(() -> allocator(settings, digits), RangeAllocator::close);
         Function<String, IdView> viewOf =
                 name -> new SegmentView(name, () -> RangeCounter.of(store.get(), name), Optional.empty(), store::close);
         if (digits.isEmpty()) {

@@ -19,7 +19,7 @@ final class DelayedClaims {
     private final SnowflakeOptions options;
     private final SnowflakeLayout layout;
     private final Duration maxWait;
-    private final Positions positions;
+    private final IdPositions positions;
     private final LeaseRenewer renewer;
     private final LongSupplier ticker;
     private final ClockWait clockWait;
@@ -29,7 +29,7 @@ final class DelayedClaims {
             String tag,
             int worker,
             SnowflakeOptions options,
-            Positions positions,
+            IdPositions positions,
             LeaseRenewer renewer,
             LongSupplier ticker,
             ClockWait clockWait) {
@@ -55,12 +55,12 @@ final class DelayedClaims {
         clockWait.until(new PositionAvailable(0, 0, renewalWithin, renewalWithin), maxWait.plus(twoWindows));
     }
 
-    /** As {@link Positions#claim}, but waits if no position is available now. */
+    /** As {@link IdPositions#claim}, but waits if no position is available now. */
     long claim(int wanted, long above) {
         while (true) {
             positions.followWallClock();
             long first = positions.claimAhead(wanted, above);
-            if (first != Positions.NONE) {
+            if (first != IdPositions.NONE) {
                 awaitTimeOf(first, wanted);
                 return first;
             }

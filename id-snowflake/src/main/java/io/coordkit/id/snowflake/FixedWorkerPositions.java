@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the last used time and sequence number for each fixed worker number in this process. Generators with the same
- * tag, worker number, layout and epoch share one {@link Positions} object, so their ids never repeat. This also holds
+ * tag, worker number, layout and epoch share one {@link IdPositions} object, so their ids never repeat. This also holds
  * for a generator that is opened after another one was closed.
  *
- * <p>A {@link Positions} object is removed when its generators have been garbage-collected and the clock is later than
+ * <p>A {@link IdPositions} object is removed when its generators have been garbage-collected and the clock is later than
  * its last id. Of the removed objects, only the latest time of an id is kept. New generators start after that time,
  * even if the clock was set back.
  *
@@ -38,7 +38,7 @@ final class FixedWorkerPositions {
     private record WorkerNumber(String tag, int worker, InstantSource clock) {}
 
     /** @param handle an object that all generators with these positions refer to */
-    private record Entry(SnowflakeOptions options, Positions positions, WeakReference<Handle> handle) {
+    private record Entry(SnowflakeOptions options, IdPositions positions, WeakReference<Handle> handle) {
         boolean hasSameIds(SnowflakeOptions others) {
             return options.layout().equals(others.layout()) && options.epoch().equals(others.epoch());
         }
@@ -52,7 +52,7 @@ final class FixedWorkerPositions {
      * Shows whether positions are in use. All generators that use the positions refer to this object. When it has been
      * garbage-collected, the positions can be removed.
      */
-    record Handle(Positions positions) {}
+    record Handle(IdPositions positions) {}
 
     /**
      * Returns the positions of a worker number, and creates them if they do not exist.
@@ -91,10 +91,10 @@ final class FixedWorkerPositions {
         }
         IssueWindow first = IssueWindow.of(window, options, ticker.getAsLong());
         long before = options.unitsAt(dropped.getOrDefault(clock, Instant.EPOCH));
-        return register(number, options, new Positions(first, options, ticker, clock, before));
+        return register(number, options, new IdPositions(first, options, ticker, clock, before));
     }
 
-    private Handle register(WorkerNumber number, SnowflakeOptions options, Positions positions) {
+    private Handle register(WorkerNumber number, SnowflakeOptions options, IdPositions positions) {
         Handle handle = new Handle(positions);
         List<Entry> all = entries.computeIfAbsent(number, any -> new ArrayList<>(1));
         all.removeIf(entry -> entry.positions == positions);

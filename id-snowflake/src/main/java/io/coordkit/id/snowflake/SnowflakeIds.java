@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnowflakeIds implements IdGenerator, IdView.Source {
     /** Null if the generator is closed. */
-    private volatile @Nullable Positions positions;
+    private volatile @Nullable IdPositions positions;
 
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -103,8 +103,8 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
                 .map(clock -> FixedWorkerPositions.OF_THIS_PROCESS.positionsOf(
                         tag, worker, clock, lease.window(), options, ticker))
                 .orElse(null);
-        Positions own = shared == null
-                ? new Positions(IssueWindow.of(lease.window(), options, ticker.getAsLong()), options, ticker)
+        IdPositions own = shared == null
+                ? new IdPositions(IssueWindow.of(lease.window(), options, ticker.getAsLong()), options, ticker)
                 : shared.positions();
         this.positions = own;
         this.renewer = new LeaseRenewer(tag, lease, options.window(), observer, ticker, own::renewed, own::end);
@@ -285,19 +285,19 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        Positions own = positions();
+        IdPositions own = positions();
         positions = null;
         delayedClaims.close();
         long last = shared == null ? own.end() : own.last();
         renewer.close(
-                last == Positions.NONE
+                last == IdPositions.NONE
                         ? options.epoch()
                         : options.timeOf(layout.units(last) + 1).minusMillis(1));
         onClose.run();
     }
 
-    private Positions positions() {
-        Positions own = positions;
+    private IdPositions positions() {
+        IdPositions own = positions;
         if (own == null) {
             throw delayedClaims.endOfIds();
         }
@@ -310,6 +310,6 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
      */
     private long claim(int wanted, long above) {
         long first = positions().claim(wanted, above);
-        return first == Positions.NONE ? delayedClaims.claim(wanted, above) : first;
+        return first == IdPositions.NONE ? delayedClaims.claim(wanted, above) : first;
     }
 }

@@ -9,8 +9,8 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
-import io.coordkit.internal.OpenedLater;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.DryRun;
+import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -60,10 +60,10 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
             SnowflakeOptions options = options(settings);
             WorkerLeaseSource source = source(tag, settings, options.layout());
             try {
-                if (Rehearsal.isOn()) {
+                if (DryRun.isOn()) {
                     IdTags.require(tag);
                     options.requireTime(Instant.now());
-                    Rehearsal.end(settings);
+                    DryRun.end(settings);
                 }
                 return SnowflakeIds.begin(tag, source, options, observer, source::close);
             } catch (RuntimeException e) {
@@ -77,7 +77,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
     @Override
     public IdView view(String tag, Settings settings) {
         SnowflakeOptions options = explained(tag, () -> options(settings));
-        OpenedLater<WorkerLeaseSource> source = new OpenedLater<>(
+        LazyStoreConnection<WorkerLeaseSource> source = new LazyStoreConnection<>(
                 () -> settings.text("worker-store")
                         .map(store -> WorkerLeases.open(store, settings))
                         .orElseGet(() -> WorkerLeases.fixed(0)), // no store knows such numbers

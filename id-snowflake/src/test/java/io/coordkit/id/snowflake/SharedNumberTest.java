@@ -143,7 +143,7 @@ class SharedNumberTest {
         int opened = 0;
         while (sizes.stream().noneMatch(size -> size < 100) || opened < 10_000) {
             for (int i = 0; i < 1_000; i++) {
-                Positions positions = use(numbers, "tag-" + opened++);
+                IdPositions positions = use(numbers, "tag-" + opened++);
                 time.advance(Duration.ofMillis(1));
                 assertThat(positions.claim(1, 0)).isPositive();
                 sizes.add(opened < 2_000 ? 1_000 : numbers.size());
@@ -154,11 +154,11 @@ class SharedNumberTest {
         Instant latest = time.wall;
         time.wall = latest.minus(Duration.ofHours(1));
 
-        Positions later = use(numbers, "tag-0");
+        IdPositions later = use(numbers, "tag-0");
         assertThat(later.window().borrow()).isBetween(3_590_000L, 3_600_000L);
     }
 
-    private Positions use(FixedWorkerPositions numbers, String tag) {
+    private IdPositions use(FixedWorkerPositions numbers, String tag) {
         return numbers.positionsOf(
                         tag,
                         1,

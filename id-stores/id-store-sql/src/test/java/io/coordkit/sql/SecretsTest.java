@@ -7,7 +7,7 @@ import io.coordkit.CoordException;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlRangeOptions;
 import io.coordkit.id.sql.SqlWorkerLeases;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.testkit.server.FreePort;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,18 +36,18 @@ class SecretsTest {
                     Access denied for user 'app'@'10.0.0.7' (using password: YES) | Access denied for user 'app'@'10.0.0.7' (using password: YES)
                     """)
     void secrets_areHidden_andNothingElse(String text, String hidden) {
-        assertThat(Secrets.hide(text)).isEqualTo(hidden);
+        assertThat(SecretMasking.hide(text)).isEqualTo(hidden);
     }
 
     @Test
     void failureWithoutSecrets_isReturnedUnchanged_andACopyKeepsTheOtherTexts() {
         SQLException clean = new SQLException("Deadlock found", "40001", 1213, new IllegalStateException("a=b"));
-        assertThat(Secrets.hide(clean)).isSameAs(clean);
+        assertThat(SecretMasking.hide(clean)).isSameAs(clean);
 
         SQLException next = new SQLException("jdbc:x?password=geheim", "40001", 1213);
         clean.setNextException(next);
         next.initCause(clean); // circular, as with some drivers
-        Throwable copy = Secrets.hide(new IllegalStateException("x", clean));
+        Throwable copy = SecretMasking.hide(new IllegalStateException("x", clean));
         assertThat(trace(copy)).doesNotContain("geheim").contains("Deadlock found", "IllegalStateException: x");
         assertThat(SqlErrors.isContention(copy)).isTrue();
     }

@@ -40,7 +40,8 @@ record DataField(Field field, boolean isProperty, @Nullable Method accessor) {
     /** Whether the field is null, empty, zero or false. */
     boolean isUnset(Object owner) {
         Object value = stored(owner);
-        return Containers.isEmpty(value) || Objects.equals(value, Array.get(Array.newInstance(field.getType(), 1), 0));
+        return ContainerContents.isEmpty(value)
+                || Objects.equals(value, Array.get(Array.newInstance(field.getType(), 1), 0));
     }
 
     @Override

@@ -45,8 +45,8 @@ final class RoundTrip {
 
     @SuppressWarnings("ReferenceEquality") // equals is not trusted
     private boolean same(@Nullable Object wrappedSent, @Nullable Object wrappedRead) {
-        Object sent = Containers.unwrap(wrappedSent);
-        Object read = Containers.unwrap(wrappedRead);
+        Object sent = ContainerContents.unwrap(wrappedSent);
+        Object read = ContainerContents.unwrap(wrappedRead);
         if (sent == null || read == null) {
             return isNothing(sent) && isNothing(read);
         }
@@ -73,7 +73,9 @@ final class RoundTrip {
     }
 
     private boolean isNothing(@Nullable Object value) {
-        return value == null || Containers.isEmpty(value) || codec.show(value).equals("null");
+        return value == null
+                || ContainerContents.isEmpty(value)
+                || codec.show(value).equals("null");
     }
 
     @SuppressWarnings("ReferenceEquality") // only saves work
@@ -113,9 +115,9 @@ final class RoundTrip {
         if (elements.size() != others.size()) {
             return false;
         }
-        for (Containers.Pair pair : sent instanceof List && read instanceof List
-                ? Containers.inOrder(elements, others)
-                : Containers.inAnyOrder(
+        for (ContainerContents.Pair pair : sent instanceof List && read instanceof List
+                ? ContainerContents.inOrder(elements, others)
+                : ContainerContents.inAnyOrder(
                         elements, others, classes(elements).equals(classes(others)) ? this::dataText : this::text)) {
             if (!same(pair.sent(), pair.read())) {
                 return false;
@@ -130,7 +132,7 @@ final class RoundTrip {
         if (keys.size() != others.size()) {
             return false;
         }
-        for (Containers.Pair key : Containers.inAnyOrder(keys, others, this::keyText)) {
+        for (ContainerContents.Pair key : ContainerContents.inAnyOrder(keys, others, this::keyText)) {
             boolean isSameKey = key.read() instanceof String name
                     ? name.equals(key.sent()) || keyText(name).equals(keyText(key.sent()))
                     : same(key.sent(), key.read());
@@ -143,7 +145,7 @@ final class RoundTrip {
 
     private static List<?> keysWithData(Map<?, ?> map) {
         return map.keySet().stream()
-                .filter(key -> !Containers.isEmpty(map.get(key)))
+                .filter(key -> !ContainerContents.isEmpty(map.get(key)))
                 .toList();
     }
 
@@ -190,7 +192,7 @@ final class RoundTrip {
                 + text(fields.stream()
                         .filter(DataField::isProperty)
                         .map(field -> field.get(value))
-                        .map(data -> Containers.isEmpty(data) ? "" : data)
+                        .map(data -> ContainerContents.isEmpty(data) ? "" : data)
                         .toList())
                 + text(value);
     }

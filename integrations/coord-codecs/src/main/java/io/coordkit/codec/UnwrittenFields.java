@@ -33,7 +33,7 @@ final class UnwrittenFields {
         List<@Nullable Object> open = new ArrayList<>();
         open.add(root);
         while (!open.isEmpty()) {
-            Object value = Containers.unwrap(open.remove(open.size() - 1));
+            Object value = ContainerContents.unwrap(open.remove(open.size() - 1));
             if (value == null || !seen.add(value)) {
                 continue;
             }

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -149,11 +149,11 @@ class ChangedValuesTest {
             Trees trees = new Trees(seed);
             Tree tree = trees.next(2);
             if (trees.faults.isEmpty()) {
-                Tree read = (Tree) Values.readNew(codec, Values.writeReadable(codec, tree));
+                Tree read = (Tree) PayloadChecks.readNew(codec, PayloadChecks.writeReadable(codec, tree));
                 assertThat(data(read)).as("seed %d", seed).isEqualTo(data(tree));
                 arrived++;
             } else {
-                assertThatThrownBy(() -> Values.writeReadable(codec, tree), "seed %d", seed)
+                assertThatThrownBy(() -> PayloadChecks.writeReadable(codec, tree), "seed %d", seed)
                         .isInstanceOf(IllegalArgumentException.class)
                         .message()
                         .containsAnyOf(trees.faults.toArray(String[]::new))
@@ -218,7 +218,7 @@ class ChangedValuesTest {
             Codec<Object> codec = jackson.codec(Price.class);
             assertThat(codec.read(json(member))).isInstanceOf(Price.class);
             assertThatIOException()
-                    .isThrownBy(() -> Values.readNew(codec, json(member)))
+                    .isThrownBy(() -> PayloadChecks.readNew(codec, json(member)))
                     .withMessageContainingAll("Price", property)
                     .withMessageNotContainingAny("s3cret", "1", "2")
                     .withNoCause();
@@ -238,7 +238,7 @@ class ChangedValuesTest {
             })
     void anotherNotation_orAnUnknownProperty_isAccepted(String members) throws IOException {
         for (Jackson jackson : Jackson.values()) {
-            assertThat(Values.readNew(jackson.codec(Price.class), json(members)))
+            assertThat(PayloadChecks.readNew(jackson.codec(Price.class), json(members)))
                     .isInstanceOf(Price.class);
         }
     }
@@ -256,7 +256,7 @@ class ChangedValuesTest {
         assertThat(codec.write(new Event(price, null))).isEqualTo(json("'charge':null,'price':{'cents':105}"));
         assertThatIllegalArgumentException().isThrownBy(() -> codec.write(new Event(price, noGetters(5))));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Values.writeReadable(codec, new Event(price, null)))
+                .isThrownBy(() -> PayloadChecks.writeReadable(codec, new Event(price, null)))
                 .withMessageContainingAll("NoConstructor", "'price'");
     }
 

@@ -16,7 +16,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -235,7 +235,7 @@ class SoundValuesTest {
         for (Object value : values()) {
             Codec<Object> codec = jackson.codec(value.getClass());
             byte[] bytes = codec.write(value);
-            assertThat(Values.readNew(codec, bytes)).hasSameClassAs(value);
+            assertThat(PayloadChecks.readNew(codec, bytes)).hasSameClassAs(value);
             all.writeBytes(bytes);
         }
         assertThat(Payload.of(all.toByteArray()).sha256()).startsWith(releasedHash);

@@ -57,13 +57,13 @@ public final class MicrometerObserver implements CoordObserver {
     public static final int DEFAULT_FAMILIES = 50;
 
     private final MeterRegistry registry;
-    private final Families families;
+    private final LockNameFamilies families;
     private final Map<Tags, AtomicInteger> waiting;
     private final SagaMetrics sagas;
     private final OutboxMetrics messages;
     private final String backend;
 
-    private MicrometerObserver(MeterRegistry registry, Families families) {
+    private MicrometerObserver(MeterRegistry registry, LockNameFamilies families) {
         this.registry = registry;
         this.families = families;
         this.waiting = new ConcurrentHashMap<>();
@@ -92,7 +92,7 @@ public final class MicrometerObserver implements CoordObserver {
      * @param mostFamilies the greatest number of different values of the tag {@code family}, 1 or greater
      */
     public static MicrometerObserver of(MeterRegistry registry, int mostFamilies) {
-        return new MicrometerObserver(registry, new Families(mostFamilies));
+        return new MicrometerObserver(registry, new LockNameFamilies(mostFamilies));
     }
 
     @Override

@@ -76,7 +76,7 @@ class MicrometerObserverTest {
 
     @Test
     void families_haveALimit_soThatLockNamesCannotFloodTheMetrics() {
-        Families families = new Families(3);
+        LockNameFamilies families = new LockNameFamilies(3);
         assertThat(families.of("sku:4711")).isEqualTo("sku");
         assertThat(families.of("order-item-17")).isEqualTo("order-item");
         assertThat(families.of("nightly report")).isEqualTo("nightly report");
@@ -85,7 +85,7 @@ class MicrometerObserverTest {
         assertThat(families.of("4711")).isEqualTo("other");
         assertThat(families.of("a".repeat(1000))).isEqualTo("other");
 
-        Families more = new Families(10);
+        LockNameFamilies more = new LockNameFamilies(10);
         assertThat(more.of("cart-ab3f07c2-91d4-4e0b-8a51-3f9c6d2e7b10")).isEqualTo("cart");
         assertThat(more.of("cart-deadbeef-cafe-4e0b-8a51-3f9c6d2e7b10")).isEqualTo("cart");
         assertThat(more.of("ab3f07c2-91d4-4e0b-8a51-3f9c6d2e7b10")).isEqualTo("other");

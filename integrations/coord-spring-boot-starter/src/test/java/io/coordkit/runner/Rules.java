@@ -9,7 +9,7 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
 import io.coordkit.internal.WorkGate;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.testkit.Patiently;
@@ -128,7 +128,7 @@ final class Rules {
             Patiently.await("the other transaction waits", Shop.PATIENCE, () -> shop.isAwaited(mine));
             Throwable caught = catchThrowable(() -> shop.execute(connection, Shop.update(theirs)));
             winner.join();
-            return Failure.of(caught) == Failure.CONFLICT;
+            return SqlFailureKind.of(caught) == SqlFailureKind.CONFLICT;
         }
     }
 

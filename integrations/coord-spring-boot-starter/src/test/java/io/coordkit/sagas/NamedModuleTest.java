@@ -2,7 +2,7 @@ package io.coordkit.sagas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import java.io.InputStream;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
@@ -34,11 +34,11 @@ class NamedModuleTest {
         }
         Configuration modules =
                 ModuleLayer.boot().configuration().resolve(ModuleFinder.of(folder), ModuleFinder.of(), Set.of("named"));
-        Framework spring = ModuleLayer.boot()
+        ApplicationFramework spring = ModuleLayer.boot()
                 .defineModulesWithOneLoader(modules, parent)
                 .findLoader("named")
                 .loadClass("io.coordkit.spring.internal.SpringFramework")
-                .asSubclass(Framework.class)
+                .asSubclass(ApplicationFramework.class)
                 .getConstructor()
                 .newInstance();
 

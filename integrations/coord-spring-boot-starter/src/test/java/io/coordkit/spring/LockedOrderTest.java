@@ -122,7 +122,7 @@ class LockedOrderTest {
         proxy.addAdvisors(retries);
         proxy.addAdvisors(ExposeInvocationInterceptor.ADVISOR, access);
 
-        LockPosition.move(proxy, lock, null);
+        LockAdviceOrder.move(proxy, lock, null);
 
         List<Advisor> expected = new ArrayList<>(List.of(ExposeInvocationInterceptor.ADVISOR, access, lock));
         expected.addAll(retries);

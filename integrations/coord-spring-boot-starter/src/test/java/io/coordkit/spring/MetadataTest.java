@@ -78,7 +78,9 @@ class MetadataTest {
                 .allSatisfy(found -> assertThat(page.rows().get(prefix + dashed(found.group(1))))
                         .extracting(SettingsPage.Row::description)
                         .asString()
-                        .as("docs/reference/settings.md; copy its first sentence to @param %s of %s", found.group(1), part)
+                        .as(
+                                "docs/reference/settings.md; copy its first sentence to @param %s of %s",
+                                found.group(1), part)
                         .startsWith(found.group(2).strip()));
     }
 

@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.spring.internal.SpringFramework;
 import io.coordkit.txn.tcc.StepContext;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
 /** The steps of a bean with {@link Participant}, which run in transactions of Spring. Thread-safe if the bean is. */
-final class BeanSteps implements TccSteps<Object, Object>, Framework.Source {
+final class BeanSteps implements TccSteps<Object, Object>, ApplicationFramework.Source {
     private final StepMethod onTry;
     private final StepMethod onConfirm;
     private final StepMethod onCancel;
@@ -72,7 +72,7 @@ final class BeanSteps implements TccSteps<Object, Object>, Framework.Source {
     }
 
     @Override
-    public Framework framework() {
+    public ApplicationFramework framework() {
         return new SpringFramework() {
             @Override
             protected Optional<ManagedTransactions> managerOf(DataSource source) {

@@ -1,12 +1,12 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Sections;
-import io.coordkit.console.internal.web.Answer;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.web.ConsoleHandler;
-import io.coordkit.console.internal.web.Request;
+import io.coordkit.console.internal.web.ConsoleRequest;
+import io.coordkit.console.internal.web.ConsoleResponse;
 import io.coordkit.internal.Threads;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -58,13 +58,13 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
         }
         boolean isReadOnly =
                 properties.bind("coordkit.console.read-only", Boolean.class).orElse(true);
-        Identity identity = Identity.ofRunning(
+        ApplicationIdentity identity = ApplicationIdentity.ofRunning(
                 text(properties, "spring.application.name", ""),
                 () -> beans.getBeanProvider(CoordkitParts.class).stream()
                         .flatMap(parts -> parts.stores().all().stream())
                         .toList());
         handler = SingletonSupplier.of(() ->
-                new ConsoleHandler(identity, Sections.of(parts(beans)), isReadOnly, beans.getBean(Threads.class)));
+                new ConsoleHandler(identity, LiveSections.of(parts(beans)), isReadOnly, beans.getBean(Threads.class)));
         setFilter((request, response, others) -> serve((HttpServletRequest) request, (HttpServletResponse) response));
         addUrlPatterns(path + "/*");
         setDispatcherTypes(DispatcherType.REQUEST);
@@ -93,25 +93,25 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
             response.setHeader("Location", NAME + "/");
             return;
         }
-        Answer answer = answer(request, wanted.substring(path.length() + 1));
+        ConsoleResponse answer = answer(request, wanted.substring(path.length() + 1));
         response.setStatus(answer.status());
         answer.headers().forEach(response::setHeader);
         response.getOutputStream().write(answer.body());
     }
 
-    private Answer answer(HttpServletRequest request, String rest) throws IOException {
+    private ConsoleResponse answer(HttpServletRequest request, String rest) throws IOException {
         Principal user = request.getUserPrincipal();
         if (user == null) {
-            return Answer.error(
+            return ConsoleResponse.error(
                     403, "The console needs a login. Let the application's security require one for " + path + "/**");
         }
         if (!role.equals(ANY_USER) && !request.isUserInRole(role)) {
-            return Answer.error(403, "The console is only for users with the role that " + ROLE + " names");
+            return ConsoleResponse.error(403, "The console is only for users with the role that " + ROLE + " names");
         }
         // The name, and not the class, because the application may have no Spring Security.
         Object token = request.getAttribute("org.springframework.security.web.csrf.CsrfToken");
         return handler.get()
-                .handle(new Request(
+                .handle(new ConsoleRequest(
                         request.getMethod(),
                         rest,
                         Objects.requireNonNullElse(request.getQueryString(), ""),

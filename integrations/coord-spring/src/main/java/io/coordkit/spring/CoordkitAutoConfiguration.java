@@ -62,7 +62,7 @@ public class CoordkitAutoConfiguration {
         return new CoordkitParts(
                 SettingSource.read(environment),
                 new ApplicationClients(beans, environment),
-                Observers.of(observers.orderedStream().toList()),
+                CompositeObserver.of(observers.orderedStream().toList()),
                 threads);
     }
 

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.LockClient;
@@ -73,13 +73,13 @@ final class CoordkitParts {
     }
 
     /** Opens the outbox or the sagas. */
-    Coordkit hosted(String part, String bean, Framework host) {
+    Coordkit hosted(String part, String bean, ApplicationFramework host) {
         boolean usesKafka = settings.entrySet().stream()
                 .anyMatch(setting -> setting.getKey().startsWith(part + ".destinations.")
                         && setting.getValue().matches("\\s*kafka:[^/].*"));
         // Beans are found on this thread. The one that opens the part would wait for Spring's lock.
         KafkaSettings kafka = new KafkaSettings(usesKafka ? clients.kafkaProducer() : Map.of());
-        return open(part + ".", bean, Map.of(), Map.of(Framework.CLIENT, host, KafkaSettings.CLIENT, kafka));
+        return open(part + ".", bean, Map.of(), Map.of(ApplicationFramework.CLIENT, host, KafkaSettings.CLIENT, kafka));
     }
 
     /** Returns the data source of the outbox or the sagas. Null if their database is no bean. */

@@ -36,12 +36,12 @@ class LifecycleConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static DatabaseFirst coordkitDatabaseFirst(BeanFactory beans) {
-        return new DatabaseFirst(beans);
+    static MigrationsFirst coordkitDatabaseFirst(BeanFactory beans) {
+        return new MigrationsFirst(beans);
     }
 
     /** Spring Boot 4 has this annotation only with its SQL module. Java ignores an annotation that is missing. */
-    @Bean(DatabaseFirst.INITIALIZED)
+    @Bean(MigrationsFirst.INITIALIZED)
     @Lazy
     @DependsOnDatabaseInitialization
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -51,7 +51,8 @@ final class LockedCall {
 
     /** Whether a transaction with that name can only be that of an overload. Needs {@code spring-tx}. */
     boolean onlyAnOverloadIsTransactional() {
-        return CommitCheck.onlyAnOverloadIsTransactional(invocation.getMethod(), AopUtils.getTargetClass(target()));
+        return LostLockCommitCheck.onlyAnOverloadIsTransactional(
+                invocation.getMethod(), AopUtils.getTargetClass(target()));
     }
 
     /** Runs the inner advice and the method, which gets the hold if it has a parameter for it. */

@@ -83,7 +83,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
     /** Closes the hold when the work has ended, and then completes the result. Returns the method's own future. */
     private @Nullable Object run(LockedCall call, Hold given, CompletableFuture<@Nullable Object> result)
             throws Exception {
-        HeldWork work = new HeldWork(call, given);
+        AsyncHold work = new AsyncHold(call, given);
         Object own;
         try {
             own = work.begin(holds);

@@ -26,8 +26,8 @@ final class LockedMethod {
 
     private final Method method;
     private final String place;
-    private final LockName name;
-    private final WorkKind kind;
+    private final LockNameTemplate name;
+    private final LockedResultKind kind;
     private final Duration wait;
     private final boolean skips;
     private final Duration atLeast;
@@ -38,8 +38,8 @@ final class LockedMethod {
         this.place = "@Locked(\"" + locked.value() + "\") on " + ClassUtils.getQualifiedMethodName(method);
         boolean scheduled =
                 MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SCHEDULED);
-        this.name = new LockName(method, template(locked.value(), properties), place);
-        this.kind = WorkKind.of(method, this::refused);
+        this.name = new LockNameTemplate(method, template(locked.value(), properties), place);
+        this.kind = LockedResultKind.of(method, this::refused);
         this.wait = time("maxWait", locked.maxWait(), properties).orElse(scheduled ? Duration.ZERO : DEFAULT_WAIT);
         this.skips = locked.ifBusy() == IfBusy.SKIP || (locked.ifBusy() == IfBusy.DEFAULT && scheduled);
         this.atLeast = time("atLeast", locked.atLeast(), properties).orElse(Duration.ZERO);
@@ -142,11 +142,11 @@ final class LockedMethod {
         return method;
     }
 
-    LockName name() {
+    LockNameTemplate name() {
         return name;
     }
 
-    WorkKind kind() {
+    LockedResultKind kind() {
         return kind;
     }
 
@@ -166,7 +166,7 @@ final class LockedMethod {
     /** Returns what the caller gets if the method is skipped, or what its future completes with. */
     @Nullable
     Object skipped() {
-        Class<?> type = WorkKind.resultOf(method);
+        Class<?> type = LockedResultKind.resultOf(method);
         if (type == boolean.class || type == Boolean.class) {
             return false;
         }

@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Adds locks to beans with {@link Locked} methods, at the place that {@link LockPosition} finds. This class runs before
+ * Adds locks to beans with {@link Locked} methods, at the place that {@link LockAdviceOrder} finds. This class runs before
  * the one for {@code @Scheduled}, which then calls the method with its lock.
  */
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
@@ -90,7 +90,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
             tooEarly = UnproxiedCalls.createdTooEarly(beans());
         }
         if (ThreadHolds.HAS_TRANSACTIONS) {
-            CommitCheck.addTo(bean, holds);
+            LostLockCommitCheck.addTo(bean, holds);
         }
         Advised proxy = early.remove(beanName);
         return proxy != null && bean.equals(AopProxyUtils.getSingletonTarget(proxy)) ? proxy : addLocks(bean, beanName);
@@ -103,7 +103,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         check(bean, beanName);
         Object result = super.postProcessAfterInitialization(bean, beanName);
         if (result instanceof Advised proxy && hasLocks(proxy)) {
-            LockPosition.move(proxy, Objects.requireNonNull(advisor), environment.getProperty(ORDER, Integer.class));
+            LockAdviceOrder.move(proxy, Objects.requireNonNull(advisor), environment.getProperty(ORDER, Integer.class));
         }
         return result;
     }
@@ -159,7 +159,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
             }
         }
         if (ThreadHolds.HAS_TRANSACTIONS) { // managers of parent contexts, and those that were created too early
-            CommitCheck.addToAll(beans(), holds);
+            LostLockCommitCheck.addToAll(beans(), holds);
         }
         started = true;
         requireLocks();

@@ -41,7 +41,7 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
             LockedCall call = new LockedCall(method, own, beans);
             return new Subscription(call, LockedPublishers::asPublisher, CoroutineEnd.watch(own)).run(context);
         });
-        Class<?> result = WorkKind.resultOf(method.method());
+        Class<?> result = LockedResultKind.resultOf(method.method());
         boolean many = result.getName().equals("kotlinx.coroutines.flow.Flow")
                 || (Publisher.class.isAssignableFrom(result) && !Mono.class.isAssignableFrom(result));
         return many ? locked : locked.singleOrEmpty();
@@ -62,7 +62,7 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
         /** Is set by the start of the work or by a cancellation, whichever comes first. */
         private final AtomicBoolean decided = new AtomicBoolean();
         /** Completes when the method has returned, and its publisher has accepted the subscriber. */
-        private final CompletableFuture<HeldWork> started = new CompletableFuture<>();
+        private final CompletableFuture<AsyncHold> started = new CompletableFuture<>();
 
         /** @param afterCancelledWork runs an action when cancelled work has ended */
         Subscription(
@@ -90,12 +90,12 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
                         : Mono.error(failure);
             }
             return Flux.defer(() -> decided.compareAndSet(false, true)
-                    ? work(new HeldWork(call, Objects.requireNonNull(hold)))
+                    ? work(new AsyncHold(call, Objects.requireNonNull(hold)))
                     : Flux.empty());
         }
 
         /** The lock is released before the subscriber learns of the end, so that its next call finds the lock free. */
-        private Flux<Object> work(HeldWork work) {
+        private Flux<Object> work(AsyncHold work) {
             Sinks.One<Boolean> lost = Sinks.one();
             work.hold().onLost(() -> lost.tryEmitValue(true));
             Flux<Object> locked = Mono.fromCallable(() -> work.begin(holds))

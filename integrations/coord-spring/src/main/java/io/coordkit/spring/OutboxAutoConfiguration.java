@@ -28,14 +28,14 @@ class OutboxAutoConfiguration {
     @ConditionalOnMissingBean(Outbox.class)
     static class FromProperties {
         @Bean(OUTBOX)
-        Outbox outbox(CoordkitParts parts, @Qualifier(HOST) SpringHost host) {
+        Outbox outbox(CoordkitParts parts, @Qualifier(HOST) BackgroundWorkLifecycle host) {
             return parts.hosted(PREFIX, OUTBOX, host).outbox();
         }
 
         @Bean(HOST)
-        SpringHost host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
+        BackgroundWorkLifecycle host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
             CallTraces traces = new CallTraces(CallTraces.DELIVERY, beans);
-            return new SpringHost(beans, traces, parts.database(PREFIX, OUTBOX)) {
+            return new BackgroundWorkLifecycle(beans, traces, parts.database(PREFIX, OUTBOX)) {
                 /** As with {@code @Transactional}, a routing data source sees the caller's tenant. */
                 @Override
                 public boolean borrowsAsCaller() {

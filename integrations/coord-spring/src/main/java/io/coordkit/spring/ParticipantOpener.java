@@ -30,7 +30,7 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
     private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
     private final Threads threads;
-    private final AskedLogs logs;
+    private final InquiryLogs logs;
     private final List<BranchEndpoint> opened = new CopyOnWriteArrayList<>();
 
     /** @param threads have the inheritable values of the thread that started the application */
@@ -43,7 +43,7 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
         this.beans = beans;
         this.environment = environment;
         this.threads = threads;
-        this.logs = new AskedLogs(beans);
+        this.logs = new InquiryLogs(beans);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -29,6 +29,6 @@ final class PropertyText {
             named.forEach((name, each) -> all.put(String.valueOf(name), shown(each)));
             return all.toString();
         }
-        return value instanceof String text ? Secrets.hide(text) : value.toString();
+        return value instanceof String text ? SecretMasking.hide(text) : value.toString();
     }
 }

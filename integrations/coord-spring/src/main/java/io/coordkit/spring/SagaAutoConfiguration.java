@@ -25,13 +25,14 @@ class SagaAutoConfiguration {
     @ConditionalOnMissingBean(Sagas.class)
     static class FromProperties {
         @Bean(SAGAS)
-        Sagas sagas(CoordkitParts parts, @Qualifier(HOST) SpringHost host) {
+        Sagas sagas(CoordkitParts parts, @Qualifier(HOST) BackgroundWorkLifecycle host) {
             return parts.hosted(PREFIX, SAGAS, host).sagas();
         }
 
         @Bean(HOST)
-        SpringHost host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
-            return new SpringHost(beans, new CallTraces(CallTraces.STEP, beans), parts.database(PREFIX, SAGAS)) {
+        BackgroundWorkLifecycle host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
+            return new BackgroundWorkLifecycle(
+                    beans, new CallTraces(CallTraces.STEP, beans), parts.database(PREFIX, SAGAS)) {
                 @Override
                 void registerBeans() {
                     Sagas sagas = beans.getBean(SAGAS, Sagas.class);

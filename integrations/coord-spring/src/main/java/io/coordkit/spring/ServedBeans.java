@@ -1,7 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.ApplicationWork;
@@ -37,7 +37,8 @@ record ServedBeans(BeanFactory beans, Binder properties) {
                         + "', but no bean of type Destination has that name. Correct the property");
             }
             ApplicationWork work = beans.getBean(ApplicationWork.class);
-            Framework.onClassPath().requireSynchronous("Destination '" + name + "'", destination, Destination.class);
+            ApplicationFramework.onClassPath()
+                    .requireSynchronous("Destination '" + name + "'", destination, Destination.class);
             served.put(
                     name,
                     message -> traces.call(name, () -> {

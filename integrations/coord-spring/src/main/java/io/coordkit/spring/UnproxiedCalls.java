@@ -76,7 +76,7 @@ final class UnproxiedCalls {
                 && proxy.isFrozen()
                 && Arrays.stream(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance)) {
             for (LockedMethod locked : methods) {
-                if (WorkKind.isAsync(locked.method())) {
+                if (LockedResultKind.isAsync(locked.method())) {
                     throw locked.refused("the bean's proxy is frozen, so the lock cannot follow @Async to its thread."
                             + " Put the two annotations on different beans");
                 }

@@ -34,7 +34,7 @@ class EtcdAdmin implements AdminBackend {
 
     final EtcdLayout layout;
     final EtcdAdminTransactions queries;
-    final EtcdCalls calls = EtcdCalls.within(Duration.ofSeconds(8));
+    final EtcdLockCalls calls = EtcdLockCalls.within(Duration.ofSeconds(8));
     private final EtcdTransactions etcd;
     private final Client client;
 

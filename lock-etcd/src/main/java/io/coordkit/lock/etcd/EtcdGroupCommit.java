@@ -103,7 +103,7 @@ final class EtcdGroupCommit {
 
     private void sendWithin(Duration delay) {
         if (scheduled.compareAndSet(false, true)) {
-            EtcdCalls.later(delay, () -> {
+            EtcdLockCalls.later(delay, () -> {
                 scheduled.set(false);
                 sendAll();
             });

@@ -100,7 +100,7 @@ final class EtcdLockBackend implements LockBackend {
             EtcdLockBackend backend = new EtcdLockBackend(client, layout, onClose, ticker);
             GetOption count = GetOption.builder().withCountOnly(true).build();
             try {
-                var unused = new EtcdCalls(START_LIMIT)
+                var unused = new EtcdLockCalls(START_LIMIT)
                         .call("first query", () -> client.getKVClient().get(layout.allMutexes(), count))
                         .join();
             } catch (CompletionException e) {

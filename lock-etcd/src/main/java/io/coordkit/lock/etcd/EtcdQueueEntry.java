@@ -236,7 +236,8 @@ class EtcdQueueEntry {
             return CompletableFuture.completedFuture(null);
         }
         long lease = session.lease().join();
-        return EtcdCalls.unlessLeaseGone(session.calls().call("lease", () -> etcd.writeTombstone(keys(lease), lease)));
+        return EtcdLockCalls.unlessLeaseGone(
+                session.calls().call("lease", () -> etcd.writeTombstone(keys(lease), lease)));
     }
 
     /** Whether the key may belong to a lease of its own, and so exist longer than the session. */
@@ -254,7 +255,7 @@ class EtcdQueueEntry {
         }
         CompletableFuture<Void> deleted = own != null
                 ? own.release()
-                : EtcdCalls.unlessLeaseGone(delete(session.lease().join(), needsTombstone()));
+                : EtcdLockCalls.unlessLeaseGone(delete(session.lease().join(), needsTombstone()));
         return deleted.whenComplete((reply, failure) -> {
             if (failure != null) {
                 session.retryRemoval(this);

@@ -41,7 +41,7 @@ final class EtcdSession {
     private final EtcdGroupCommit queues;
     private final Duration ttl;
     private final LongSupplier ticker;
-    private final EtcdCalls calls;
+    private final EtcdLockCalls calls;
     private final EtcdStrayKeys strayKeys;
     private final CompletableFuture<Long> lease = new CompletableFuture<>();
     private final AtomicReference<@Nullable CompletableFuture<Void>> inFlight = new AtomicReference<>();
@@ -57,7 +57,7 @@ final class EtcdSession {
         this.queues = new EtcdGroupCommit(transactions);
         this.ttl = ttl;
         this.ticker = ticker;
-        this.calls = EtcdCalls.within(ttl);
+        this.calls = EtcdLockCalls.within(ttl);
         this.strayKeys = new EtcdStrayKeys(transactions, leases, calls);
         confirmedAt.set(ticker.getAsLong());
     }
@@ -82,7 +82,7 @@ final class EtcdSession {
                 });
     }
 
-    EtcdCalls calls() {
+    EtcdLockCalls calls() {
         return calls;
     }
 
@@ -121,7 +121,7 @@ final class EtcdSession {
 
     /** Ends a lease from {@link #grant} and deletes its keys. Does nothing if the lease has ended already. */
     CompletableFuture<Void> revoke(long id) {
-        return EtcdCalls.unlessLeaseGone(calls.callOnce("release", () -> leases.revoke(id)));
+        return EtcdLockCalls.unlessLeaseGone(calls.callOnce("release", () -> leases.revoke(id)));
     }
 
     private static long seconds(Duration time) {

@@ -23,12 +23,12 @@ final class EtcdStrayKeys {
 
     private final EtcdTransactions etcd;
     private final Lease leases;
-    private final EtcdCalls calls;
+    private final EtcdLockCalls calls;
     private final Map<Claim, Owner> claims = new ConcurrentHashMap<>();
     private final AtomicBoolean sweeping = new AtomicBoolean();
     private volatile boolean anyReleased;
 
-    EtcdStrayKeys(EtcdTransactions etcd, Lease leases, EtcdCalls calls) {
+    EtcdStrayKeys(EtcdTransactions etcd, Lease leases, EtcdLockCalls calls) {
         this.etcd = etcd;
         this.leases = leases;
         this.calls = calls;

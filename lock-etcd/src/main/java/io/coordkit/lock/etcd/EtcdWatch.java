@@ -102,7 +102,7 @@ final class EtcdWatch {
         @Override
         public void onError(Throwable failure) {
             int broken = breaks.incrementAndGet();
-            EtcdCalls.later(LONGEST_BREAK, () -> {
+            EtcdLockCalls.later(LONGEST_BREAK, () -> {
                 if (!over && resumedBreaks < broken && breaks.get() == broken) {
                     end();
                     wake.run(); // the next request starts a new watch
@@ -114,7 +114,7 @@ final class EtcdWatch {
         public void onCompleted() {
             if (!over) {
                 over = true;
-                EtcdCalls.later(PAUSE_AFTER_END, wake);
+                EtcdLockCalls.later(PAUSE_AFTER_END, wake);
             }
         }
     }

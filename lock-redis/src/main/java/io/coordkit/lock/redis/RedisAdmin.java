@@ -65,12 +65,12 @@ final class RedisAdmin implements AdminBackend {
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
         return CompletableFuture.supplyAsync(
-                () -> RedisNames.ofMutexes(prefix).all(redis).limit(limit).toList());
+                () -> RedisLockScan.ofMutexes(prefix).all(redis).limit(limit).toList());
     }
 
     @Override
     public CompletionStage<LockPage> page(String prefix, String after, int limit) {
-        return RedisNames.ofMutexes(prefix).page(redis, after, limit, this);
+        return RedisLockScan.ofMutexes(prefix).page(redis, after, limit, this);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Inspection;
 import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.redis.internal.PrefixedConnection;
@@ -29,10 +29,10 @@ public final class RedisLockProvider implements LockBackendProvider {
 
     @Override
     public LockBackend open(URI uri, Settings settings) {
-        return RedisOpener.open(
+        return RedisLockOpener.open(
                 RedisAddress.of(uri),
                 settings,
-                settings.flag("eviction-allowed").orElse(false) || Inspection.isOn(settings));
+                settings.flag("eviction-allowed").orElse(false) || ReadOnlyOpening.isOn(settings));
     }
 
     @Override

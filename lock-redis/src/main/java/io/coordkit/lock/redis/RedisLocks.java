@@ -188,7 +188,7 @@ public final class RedisLocks {
      */
     public static LockClient connect(String uri, RedisLockOptions options, CoordObserver observer) {
         return Locks.on(
-                RedisOpener.open(RedisAddress.parse(uri), Settings.NONE, options.evictionAllowed()),
+                RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, options.evictionAllowed()),
                 options.locks(),
                 LockRuntime.standard(observer));
     }

@@ -59,7 +59,7 @@ final class RedisReadWriteAdmin implements AdminBackend {
     /** Runs on the JDK's common thread pool, as {@link RedisAdmin#list} does. */
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
-        return CompletableFuture.supplyAsync(() -> RedisNames.ofReadWriteLocks(prefix)
+        return CompletableFuture.supplyAsync(() -> RedisLockScan.ofReadWriteLocks(prefix)
                 .all(redis)
                 .filter(name -> number(report(name).toCompletableFuture().join(), 0) > 0)
                 .limit(limit)
@@ -68,7 +68,7 @@ final class RedisReadWriteAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<LockPage> page(String prefix, String after, int limit) {
-        return RedisNames.ofReadWriteLocks(prefix).page(redis, after, limit, this);
+        return RedisLockScan.ofReadWriteLocks(prefix).page(redis, after, limit, this);
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
-import io.coordkit.redis.internal.RedisFitness;
 import io.coordkit.redis.internal.RedisInfo;
 import io.coordkit.redis.internal.RedisScript;
+import io.coordkit.redis.internal.RedisSuitability;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class RedisServerCheck {
             throw new BackendUnreachableException(
                     "Redis did not answer at start: " + RedisFailure.reason(e), e.getCause());
         }
-        infos.forEach(info -> RedisFitness.requireForLocks(info, evictionAllowed, log::warn));
+        infos.forEach(info -> RedisSuitability.requireForLocks(info, evictionAllowed, log::warn));
     }
 
     /** Asks all primaries. Leaves out those with the same version and settings as another one. */

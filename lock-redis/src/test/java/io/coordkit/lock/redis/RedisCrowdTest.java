@@ -70,7 +70,7 @@ class RedisCrowdTest {
     @Test
     void deadHoldersAndWaiters_leaveOnlyHighWaterMarks() throws Exception {
         Duration ttl = ofSeconds(2);
-        RedisLockBackend crashing = RedisOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false);
+        RedisLockBackend crashing = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false);
         for (int i = 0; i < 3_000; i += AT_ONCE) {
             List<CompletableFuture<?>> asked = new ArrayList<>();
             for (int j = i; j < i + AT_ONCE; j++) {

@@ -39,7 +39,7 @@ class RedisHandOverTest {
     /** One request holds the lock, and another waits with a subscribed channel. */
     @BeforeEach
     void open() throws Exception {
-        backend = RedisOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false);
+        backend = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false);
         holder = backend.stand(name, TTL, () -> {});
         assertThat(get(holder.request())).isInstanceOf(Answer.Granted.class);
         waiting = (RedisMutexRequest) backend.stand(name, TTL, wakeUps::release);
@@ -66,7 +66,7 @@ class RedisHandOverTest {
     @Test
     void waiter_knowsWhetherAnotherClientHasTheLock() throws Exception {
         assertThat(waiting.isBehindOthers()).isFalse();
-        try (RedisLockBackend other = RedisOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false)) {
+        try (RedisLockBackend other = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false)) {
             Candidacy waitsForOther = other.stand(name, TTL, () -> {});
             assertThat(get(waitsForOther.request())).isInstanceOf(Answer.Pending.class);
             assertThat(waitsForOther.isBehindOthers()).isTrue();

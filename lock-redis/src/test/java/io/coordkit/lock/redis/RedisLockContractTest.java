@@ -29,7 +29,7 @@ class RedisLockContractTest extends LockBackendContract {
     }
 
     static LockBackend open(String uri) {
-        return RedisOpener.open(RedisAddress.parse(uri), Settings.NONE, false);
+        return RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, false);
     }
 
     @Override

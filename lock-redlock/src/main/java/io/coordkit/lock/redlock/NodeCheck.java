@@ -4,9 +4,9 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
-import io.coordkit.redis.internal.RedisFitness;
 import io.coordkit.redis.internal.RedisInfo;
 import io.coordkit.redis.internal.RedisScript;
+import io.coordkit.redis.internal.RedisSuitability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ final class NodeCheck {
                     + " Cloud and Redis Software never allow INFO inside scripts, so they cannot be nodes: use"
                     + " lock-redis");
         }
-        RedisFitness.requireForRedlock(
+        RedisSuitability.requireForRedlock(
                 node,
                 RedisInfo.parse(
                         String.valueOf(report.get(0)), String.valueOf(report.get(1)), String.valueOf(report.get(2))),

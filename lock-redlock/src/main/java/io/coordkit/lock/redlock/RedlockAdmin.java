@@ -40,7 +40,7 @@ final class RedlockAdmin implements AdminBackend {
     @Override
     public CompletionStage<Optional<LockStatus>> inspect(String name) {
         return fromNodes(node -> node.status(List.of(name)), backend.options().nodeTimeout())
-                .thenApply(replies -> Vote.status(name, Vote.leading(replies, 0), quorum, silent(replies)));
+                .thenApply(replies -> NodeVote.status(name, NodeVote.leading(replies, 0), quorum, silent(replies)));
     }
 
     private int silent(Map<Integer, ?> replies) {
@@ -69,9 +69,9 @@ final class RedlockAdmin implements AdminBackend {
         return fromNodes(node -> node.status(names), PAGE_TIMEOUT).thenApply(replies -> {
             List<LockStatus> found = new ArrayList<>();
             for (int lock = 0; lock < names.size(); lock++) {
-                List<Vote> votes = Vote.leading(replies, lock);
+                List<NodeVote> votes = NodeVote.leading(replies, lock);
                 if (votes.size() + silent(replies) >= quorum && !scan.hasShown(votes)) {
-                    found.add(Vote.status(names.get(lock), votes, quorum));
+                    found.add(NodeVote.status(names.get(lock), votes, quorum));
                 }
             }
             return found;
@@ -138,18 +138,18 @@ final class RedlockAdmin implements AdminBackend {
      * Calls all nodes. Returns whether a majority of them had voted for the given lock holder and carried out the call.
      */
     private CompletionStage<Boolean> byMajority(Function<RedlockNode, CompletableFuture<List<Object>>> act) {
-        Tally tally = new Tally(backend.nodes().size());
+        MajorityCount majorityCount = new MajorityCount(backend.nodes().size());
         for (RedlockNode node : backend.nodes()) {
             var unused = backend.withTimeout(act.apply(node)).whenComplete((reply, failure) -> {
                 if (failure != null) {
-                    tally.unknown(node, RedisFailure.reason(failure));
+                    majorityCount.unknown(node, RedisFailure.reason(failure));
                 } else if (((Number) reply.get(0)).intValue() == 1) {
-                    tally.done();
+                    majorityCount.done();
                 } else {
-                    tally.refused(node, "it has not voted for that holder");
+                    majorityCount.refused(node, "it has not voted for that holder");
                 }
             });
         }
-        return tally.verdict().thenApply(Optional::isEmpty);
+        return majorityCount.verdict().thenApply(Optional::isEmpty);
     }
 }

@@ -36,16 +36,16 @@ final class RedlockLease {
     /** Completes as soon as it is certain whether a majority keeps the lock for this time. */
     CompletionStage<Renewal> keepFor(RedlockRequest request, Duration time) {
         Round round = new Round(request, time, nextRound());
-        Tally tally = new Tally(numbers.length);
+        MajorityCount majorityCount = new MajorityCount(numbers.length);
         for (int i = 0; i < numbers.length; i++) {
             int node = i;
-            var unused = round.keep(node, tally).thenAcceptBoth(tally.verdict(), (vote, refusal) -> {
+            var unused = round.keep(node, majorityCount).thenAcceptBoth(majorityCount.verdict(), (vote, refusal) -> {
                 if (vote == Vote.MISSING && refusal.isEmpty()) {
                     round.restore(node);
                 }
             });
         }
-        return tally.renewal(time);
+        return majorityCount.renewal(time);
     }
 
     /**
@@ -109,14 +109,14 @@ final class RedlockLease {
             this.round = round;
         }
 
-        CompletableFuture<Vote> keep(int index, Tally tally) {
+        CompletableFuture<Vote> keep(int index, MajorityCount majorityCount) {
             RedlockNode node = backend.nodes().get(index);
             if (!request.hasVoteOf(index)) {
-                tally.refused(node, "it has not voted for this holder");
+                majorityCount.refused(node, "it has not voted for this holder");
                 return CompletableFuture.completedFuture(Vote.MISSING);
             }
             return backend.withTimeout(node.keep(request.keys(), vote, nextNumber(round, index, 0), time))
-                    .handle((reply, failure) -> RedlockRenewals.count(tally, node, reply, 1, failure));
+                    .handle((reply, failure) -> RedlockRenewals.count(majorityCount, node, reply, 1, failure));
         }
 
         /** The request may end during this call, and the node may vote after the release. It is then released again. */

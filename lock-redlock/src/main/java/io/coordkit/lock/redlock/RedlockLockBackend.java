@@ -147,18 +147,18 @@ final class RedlockLockBackend implements LockBackend {
      * has.
      */
     CompletionStage<Void> majority(List<CompletableFuture<?>> calls) {
-        Tally tally = new Tally(nodes().size());
+        MajorityCount majorityCount = new MajorityCount(nodes().size());
         for (int i = 0; i < calls.size(); i++) {
             RedlockNode node = nodes().get(i);
             var unused = withTimeout(calls.get(i)).whenComplete((reply, failure) -> {
                 if (failure == null) {
-                    tally.done();
+                    majorityCount.done();
                 } else {
-                    tally.unknown(node, RedisFailure.reason(failure));
+                    majorityCount.unknown(node, RedisFailure.reason(failure));
                 }
             });
         }
-        return tally.verdict().thenAccept(refusal -> {});
+        return majorityCount.verdict().thenAccept(refusal -> {});
     }
 
     /**

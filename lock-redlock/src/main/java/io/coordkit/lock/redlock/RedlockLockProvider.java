@@ -3,8 +3,8 @@ package io.coordkit.lock.redlock;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.TlsSettings;
-import io.coordkit.internal.Inspection;
 import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -49,6 +49,11 @@ public final class RedlockLockProvider implements LockBackendProvider {
         }
         options.requireTtl(settings.duration("ttl").orElse(LockOptions.DEFAULTS.ttl()));
         return RedlockConnection.open(
-                nodes, options, tls, KeyPrefix.of(settings, ""), settings.text("client"), !Inspection.isOn(settings));
+                nodes,
+                options,
+                tls,
+                KeyPrefix.of(settings, ""),
+                settings.text("client"),
+                !ReadOnlyOpening.isOn(settings));
     }
 }

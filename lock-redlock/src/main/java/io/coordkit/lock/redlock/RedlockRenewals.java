@@ -32,12 +32,13 @@ final class RedlockRenewals {
     private final List<Entry> batch;
 
     /** A lock request and the result of its renewal so far. */
-    private record Entry(RedlockRequest request, Tally tally) {}
+    private record Entry(RedlockRequest request, MajorityCount majorityCount) {}
 
     RedlockRenewals(RedlockLockBackend backend, List<RedlockRequest> due) {
         this.backend = backend;
         this.batch = due.stream()
-                .map(request -> new Entry(request, new Tally(backend.nodes().size())))
+                .map(request ->
+                        new Entry(request, new MajorityCount(backend.nodes().size())))
                 .toList();
     }
 
@@ -58,7 +59,7 @@ final class RedlockRenewals {
                     }
                 });
         return batch.stream()
-                .map(entry -> entry.tally().renewal(entry.request().ttl()))
+                .map(entry -> entry.majorityCount().renewal(entry.request().ttl()))
                 .toList();
     }
 
@@ -68,7 +69,7 @@ final class RedlockRenewals {
         List<Entry> missing = new ArrayList<>();
         for (int i = 0; i < batch.size(); i++) {
             Entry entry = batch.get(i);
-            Vote vote = count(entry.tally(), node, reply, i + 1, failure);
+            Vote vote = count(entry.majorityCount(), node, reply, i + 1, failure);
             if (vote == Vote.KEPT) {
                 entry.request().votedBy(index, entry.request().granted());
             } else if (vote == Vote.MISSING) {
@@ -93,20 +94,24 @@ final class RedlockRenewals {
      * @param place where the reply has the answer for this lock
      */
     static Vote count(
-            Tally tally, RedlockNode node, @Nullable List<Object> reply, int place, @Nullable Throwable failure) {
+            MajorityCount majorityCount,
+            RedlockNode node,
+            @Nullable List<Object> reply,
+            int place,
+            @Nullable Throwable failure) {
         if (reply == null) {
-            tally.unknown(node, failure == null ? RedisFailure.SILENCE : RedisFailure.reason(failure));
+            majorityCount.unknown(node, failure == null ? RedisFailure.SILENCE : RedisFailure.reason(failure));
         } else if (NodeAnswer.code(reply) != 1) {
-            tally.refused(node, NodeAnswer.refusal(reply));
+            majorityCount.refused(node, NodeAnswer.refusal(reply));
         } else if (reply.get(place) instanceof String reason) {
-            tally.refused(node, "it was released by force: " + reason);
+            majorityCount.refused(node, "it was released by force: " + reason);
         } else if (NodeAnswer.number(reply, place) == 1) {
-            tally.done();
+            majorityCount.done();
             return Vote.KEPT;
         } else if (NodeAnswer.number(reply, place) == 2) {
-            tally.refused(node, "it has voted for another holder");
+            majorityCount.refused(node, "it has voted for another holder");
         } else {
-            tally.refused(node, "its vote is gone: expired, deleted or lost in a restart");
+            majorityCount.refused(node, "its vote is gone: expired, deleted or lost in a restart");
             return Vote.MISSING;
         }
         return Vote.UNAVAILABLE;
@@ -114,7 +119,7 @@ final class RedlockRenewals {
 
     private void voteAgain(int node, List<Entry> missing) {
         List<RedlockRequest> again = missing.stream()
-                .filter(entry -> entry.tally().hasMajority())
+                .filter(entry -> entry.majorityCount().hasMajority())
                 .map(Entry::request)
                 .filter(request -> !request.isAbandoned())
                 .toList();

@@ -131,26 +131,26 @@ final class RedlockRequest implements Candidacy {
             granted = 0;
         }
         long value = granted != 0 ? granted : backend.proposal();
-        Ballot ballot = vote(value, sentAt);
+        ProposalVotes ballot = vote(value, sentAt);
         return ballot.outcome().thenCompose(outcome -> {
-            if (outcome instanceof Outcome.Won) {
+            if (outcome instanceof ProposalOutcome.Won) {
                 granted = value;
                 grantedAt = sentAt;
                 backend.wakeups().remove(this);
                 return CompletableFuture.completedStage(new Answer.Granted(value, ttl));
             }
             granted = 0; // an earlier grant is lost: the next attempt proposes a new value
-            if (outcome instanceof Outcome.Outbid outbid) {
+            if (outcome instanceof ProposalOutcome.Outbid outbid) {
                 backend.sawValue(outbid.highWater());
                 if (mayProposeAgain(askedAt)) {
                     return propose(askedAt);
                 }
             }
             withdraw(ballot, value);
-            if (outcome instanceof Outcome.NoQuorum noQuorum) {
+            if (outcome instanceof ProposalOutcome.NoQuorum noQuorum) {
                 return CompletableFuture.failedStage(new BackendUnreachableException(noQuorum.why(), null));
             }
-            if (outcome instanceof Outcome.Held held) {
+            if (outcome instanceof ProposalOutcome.Held held) {
                 return pending(held.left().plusMillis(1));
             }
             Duration pause = AFTER_SPLITS.after(splits.incrementAndGet());
@@ -159,8 +159,8 @@ final class RedlockRequest implements Candidacy {
     }
 
     /** Sends a proposal to all nodes. */
-    private Ballot vote(long value, long sentAt) {
-        Ballot ballot = new Ballot(backend.nodes());
+    private ProposalVotes vote(long value, long sentAt) {
+        ProposalVotes ballot = new ProposalVotes(backend.nodes());
         for (int i = 0; i < backend.nodes().size(); i++) {
             int node = i;
             CompletableFuture<List<Object>> vote = backend.nodes().get(i).vote(keys, id, value, ttlMillis());
@@ -212,7 +212,7 @@ final class RedlockRequest implements Candidacy {
 
     // ---- releases ---------------------------------------------------------------------------------------------------
 
-    private void withdraw(Ballot ballot, long value) {
+    private void withdraw(ProposalVotes ballot, long value) {
         for (int i = 0; i < backend.nodes().size(); i++) {
             if (ballot.mayHaveVoted(i)) {
                 RedlockNode node = backend.nodes().get(i);

@@ -32,7 +32,7 @@ record RedlockScan(BigInteger scanned, int node, ScanPosition position) {
     }
 
     /** Whether the lock with these votes was on an earlier page. */
-    boolean hasShown(List<Vote> votes) {
+    boolean hasShown(List<NodeVote> votes) {
         return votes.stream().anyMatch(vote -> scanned.testBit(vote.node()));
     }
 

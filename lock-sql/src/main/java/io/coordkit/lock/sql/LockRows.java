@@ -1,9 +1,9 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Renewal;
 import java.sql.SQLException;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * repeated request gets the same grant. It writes the row again then, so it does not rely on an earlier commit that was
  * never confirmed. A lock is free if {@code expires_at} is before the current millisecond. It is not free if both are
  * equal, because a TTL must not end early. A repeated request never makes {@code expires_at} earlier. It may arrive
- * late, when the holder has already set a later time by {@link SqlRequest#keepFor}. {@link Holders} describes how
+ * late, when the holder has already set a later time by {@link SqlRequest#keepFor}. {@link HolderColumn} describes how
  * the row orders the calls of that method. Thread-safe.
  */
 abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
@@ -45,7 +45,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
     private static final int NAMES_PER_QUERY = 500;
     /** A late copy of a request can take the lock again after another client has had it. So the grant must match too. */
     private static final String ONE_HELD =
-            " WHERE expires_at >= {now} AND name = ? AND " + Holders.IS_VALID + " AND last_grant = ?";
+            " WHERE expires_at >= {now} AND name = ? AND " + HolderColumn.IS_VALID + " AND last_grant = ?";
 
     private static final String RENEW = "UPDATE {table} SET expires_at = GREATEST(expires_at, {now} + ?)" + ONE_HELD;
     /** Locks the row, because a proxy may send other queries to a replica that lags behind. */
@@ -65,7 +65,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
     private static final String OLD = "last_grant < ({now} - "
             + Duration.ofDays(1).toMillis() + ") * 1000 AND expires_at < {now} AND reserved_until < {now}";
 
-    private final Table table;
+    private final QualifiedTable table;
     private final String now;
     private final String queue;
     private final String taken;
@@ -75,7 +75,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
      * @param takenUntil until when a waiter would ask for the lock in vain, as an SQL expression
      * @param queue the tickets in the queue of a lock, separated by spaces, as an SQL expression; NULL without a queue
      */
-    LockRows(Statements sql, Table table, String takenUntil, String queue) {
+    LockRows(Statements sql, QualifiedTable table, String takenUntil, String queue) {
         this.table = table;
         this.now = sql.dialect().nowMillis();
         this.queue = queue;
@@ -84,9 +84,9 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
     }
 
     /** Creates the lock table if it is missing, and returns the statements for it. */
-    static LockRows prepare(Statements sql, Tables tables) throws SQLException {
-        Tables.requireEmptyTexts(sql);
-        Table table = tables.ensure(sql, "coordkit_lock", LockRows.class);
+    static LockRows prepare(Statements sql, TableCatalog tables) throws SQLException {
+        TableCatalog.requireEmptyTexts(sql);
+        QualifiedTable table = tables.ensure(sql, "coordkit_lock", LockRows.class);
         return switch (sql.dialect().kind()) {
             case POSTGRESQL -> new PostgreSqlRows(sql, table);
             case MYSQL -> PolledRows.ofMySql(sql, table);
@@ -107,7 +107,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
     }
 
     /** Empty if the database cannot tell waiters of a release. */
-    abstract Optional<Notifications> notifications();
+    abstract Optional<ReleaseNotifications> notifications();
 
     /**
      * Takes the lock if it is free.
@@ -165,12 +165,12 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
 
     /** Renews one lock, and waits for its row. */
     final Renewal renew(Statements sql, SqlRequest request) throws SQLException {
-        String own = Holders.pattern(request.id());
+        String own = HolderColumn.pattern(request.id());
         // Some drivers do not count a row that already has the new value.
         boolean isRenewed = sql.update(text(RENEW), request.ttlMillis(), request.nameBytes(), own, request.grant()) == 1
                 || sql.first(row -> true, text(FIND_RENEWED), request.nameBytes(), own, request.grant())
                         .isPresent();
-        return isRenewed ? request.renewed() : Reasons.gone(sql, this, request.id());
+        return isRenewed ? request.renewed() : ForcedReleaseReasons.gone(sql, this, request.id());
     }
 
     /**
@@ -180,11 +180,11 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
      */
     final Renewal keep(Statements sql, SqlRequest request, long grant, long call, Duration time) throws SQLException {
         byte[] name = request.nameBytes();
-        String own = Holders.pattern(request.id());
-        String leased = Holders.leased(request.id(), call);
+        String own = HolderColumn.pattern(request.id());
+        String leased = HolderColumn.leased(request.id(), call);
         if (sql.update(text(KEEP), leased, time.toMillis(), leased, name, own, grant, leased) == 0
                 && sql.first(row -> true, text(FIND_KEPT), name, leased).isEmpty()) {
-            return Reasons.gone(sql, this, request.id());
+            return ForcedReleaseReasons.gone(sql, this, request.id());
         }
         endsIn(sql, request, time);
         return new Renewal.Extended(time);

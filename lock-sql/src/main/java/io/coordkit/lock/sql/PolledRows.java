@@ -1,9 +1,9 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.lock.spi.Answer;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -43,7 +43,7 @@ final class PolledRows extends LockRows {
     private static final String FIND_GRANT = "SELECT last_grant FROM {table} WHERE name = ? AND holder = ? FOR UPDATE";
 
     private static final String FREE = "UPDATE {table} SET holder = '', expires_at = 0";
-    private static final String RELEASE = FREE + " WHERE name = ? AND " + Holders.IS_ANY;
+    private static final String RELEASE = FREE + " WHERE name = ? AND " + HolderColumn.IS_ANY;
     private static final String TAKE_AWAY = FREE + SqlAdmin.HAS_GRANT;
     private static final String ADD_FREE = "INSERT INTO {table} (name, holder, last_client, last_grant, expires_at)"
             + " VALUES (?, '', '', {now} * 1000, 0)";
@@ -67,9 +67,9 @@ final class PolledRows extends LockRows {
      * @param firstRows the end of a query that returns at most {@code {limit}} rows
      */
     private PolledRows(
-            Statements sql, Table table, String returned, String byName, String skipLocked, String firstRows) {
+            Statements sql, QualifiedTable table, String returned, String byName, String skipLocked, String firstRows) {
         super(sql, table, "expires_at", "NULL");
-        this.take = TAKE.replace("{returned}", returned).replace("{own}", Holders.IS_VALID);
+        this.take = TAKE.replace("{returned}", returned).replace("{own}", HolderColumn.IS_VALID);
         this.firstRows = firstRows;
         this.takeNew = TAKE_NEW.replace("{returned}", returned);
         this.findRenewable = "SELECT holder, last_grant FROM {table}" + byName + HELD + " FOR UPDATE" + skipLocked;
@@ -79,7 +79,7 @@ final class PolledRows extends LockRows {
     }
 
     /** Without a hint, MySQL reads and locks all rows of a table if a statement names many of them. */
-    static PolledRows ofMySql(Statements sql, Table table) throws SQLException {
+    static PolledRows ofMySql(Statements sql, QualifiedTable table) throws SQLException {
         Dialect dialect = sql.dialect();
         String byName = Dialect.KeyColumn.keyOf(dialect.uniqueKeys(sql, table), Set.of("name"))
                 .map(key -> " FORCE INDEX (" + dialect.quote(key) + ")")
@@ -88,14 +88,14 @@ final class PolledRows extends LockRows {
     }
 
     /** H2 can skip locked rows since version 2.2. */
-    static PolledRows ofH2(Statements sql, Table table) throws SQLException {
+    static PolledRows ofH2(Statements sql, QualifiedTable table) throws SQLException {
         DatabaseMetaData h2 = sql.connection().getMetaData();
         boolean skips = h2.getDatabaseMajorVersion() > 2 || h2.getDatabaseMinorVersion() >= 2;
         return new PolledRows(sql, table, "", "", skips ? " SKIP LOCKED" : "", " FETCH FIRST {limit} ROWS ONLY");
     }
 
     @Override
-    Optional<Notifications> notifications() {
+    Optional<ReleaseNotifications> notifications() {
         return Optional.empty();
     }
 
@@ -103,7 +103,7 @@ final class PolledRows extends LockRows {
     @Override
     Answer request(Statements sql, SqlRequest request, boolean waits) throws SQLException {
         String id = request.id();
-        String own = Holders.pattern(id);
+        String own = HolderColumn.pattern(id);
         String client = request.client();
         Optional<Long> grant = sql.updateReturning(
                 "last_grant", text(take), own, own, id, client, request.ttlMillis(), request.nameBytes(), own, client);
@@ -124,7 +124,7 @@ final class PolledRows extends LockRows {
                     if (holder == null) {
                         return new Found(Optional.empty(), row.getLong(4));
                     }
-                    Answer answer = Holders.isValid(holder, request.id())
+                    Answer answer = HolderColumn.isValid(holder, request.id())
                             ? request.granted(row.getLong(2))
                             : request.busy(row.getLong(3));
                     return new Found(Optional.of(answer), row.getLong(4));
@@ -146,9 +146,10 @@ final class PolledRows extends LockRows {
         try {
             grant = sql.updateReturning(
                             "last_grant", text(takeNew), name, request.id(), request.client(), request.ttlMillis())
-                    .filter(key -> key / 1000 >= before && key / 1000 <= before + Calls.ANSWER_TIMEOUT.toMillis());
+                    .filter(key ->
+                            key / 1000 >= before && key / 1000 <= before + SqlLockCalls.ANSWER_TIMEOUT.toMillis());
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
             return find(sql, request).answer().orElseGet(() -> request.busy(UNKNOWN));
@@ -164,7 +165,11 @@ final class PolledRows extends LockRows {
         if (request.mayWait()) {
             endReservation(sql, request);
         }
-        sql.update(text(RELEASE), request.nameBytes(), Holders.pattern(request.id()), Holders.revoked(request.id()));
+        sql.update(
+                text(RELEASE),
+                request.nameBytes(),
+                HolderColumn.pattern(request.id()),
+                HolderColumn.revoked(request.id()));
     }
 
     @Override
@@ -177,7 +182,7 @@ final class PolledRows extends LockRows {
         try {
             sql.update(text(ADD_FREE), name);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
         }

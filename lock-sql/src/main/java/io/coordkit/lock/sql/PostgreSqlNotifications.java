@@ -2,7 +2,7 @@ package io.coordkit.lock.sql;
 
 import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.time.Uninterruptibly;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * The notifications of {@link PostgreSqlRows}. JDBC has no methods to receive them. Those of the driver are called by
  * reflection, because an application server may hide the driver's classes from Coordkit.
  */
-final class PostgreSqlNotifications implements Notifications {
+final class PostgreSqlNotifications implements ReleaseNotifications {
     private static final String CHANNEL = "coordkit_lock";
     private static final String DRIVER = "org.postgresql.PGConnection";
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
@@ -36,7 +36,7 @@ final class PostgreSqlNotifications implements Notifications {
 
     /** The probe comes from another connection. A pooler delivers a connection's own notification with its answer. */
     @Override
-    public boolean reach(Session session, SqlDatabase others) throws SQLException {
+    public boolean reach(SqlSession session, SqlDatabase others) throws SQLException {
         Optional<DriverTypes.Unwrapped> driver = DriverTypes.unwrap(session.connection(), DRIVER);
         if (driver.isEmpty() || !keepsItsProcess(driver.get(), session, others)) {
             return false;
@@ -61,7 +61,7 @@ final class PostgreSqlNotifications implements Notifications {
      * <p>While other clients use the pooler, it can pass one round of this check by chance. So the check is repeated,
      * unless the login has named this process. A pooler invents that number, also if it keeps its sessions.
      */
-    private static boolean keepsItsProcess(DriverTypes.Unwrapped driver, Session session, SqlDatabase others)
+    private static boolean keepsItsProcess(DriverTypes.Unwrapped driver, SqlSession session, SqlDatabase others)
             throws SQLException {
         int first = process(session);
         for (int rounds = first == processAtLogin(driver) ? 1 : POOLER_ROUNDS; rounds > 0; rounds--) {
@@ -96,7 +96,7 @@ final class PostgreSqlNotifications implements Notifications {
     }
 
     @Override
-    public Subscription listen(Session session) throws SQLException {
+    public Subscription listen(SqlSession session) throws SQLException {
         DriverTypes.Unwrapped driver = DriverTypes.unwrap(session.connection(), DRIVER)
                 .orElseThrow(() -> new SQLException("The driver of this connection receives no notifications"));
         session.execute("LISTEN " + CHANNEL);

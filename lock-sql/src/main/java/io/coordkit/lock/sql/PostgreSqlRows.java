@@ -1,7 +1,7 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.lock.spi.Answer;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class PostgreSqlRows extends LockRows {
     /** How long a released lock is reserved for the notified waiter, in milliseconds. */
     static final long RESERVED = 1_000;
 
-    /** As {@link Holders#IS_VALID}, for the request {@code r} and the lock {@code l}. */
+    /** As {@link HolderColumn#IS_VALID}, for the request {@code r} and the lock {@code l}. */
     private static final String OWN = "split_part(l.holder, '#', 1) = r.id";
     /** Whether the request {@code r} may take the lock {@code l}. */
     private static final String MAY_TAKE =
@@ -58,7 +58,7 @@ final class PostgreSqlRows extends LockRows {
     private static final String NEXT = " RETURNING concat_ws(' ', notified, waiters[1], waiters[2], waiters[3])";
     /** Also passes on a notification, if the notified waiter leaves without having taken the lock. */
     private static final String RELEASE =
-            FREE + " WHERE name = ? AND (" + Holders.IS_ANY + " OR (holder = '' AND notified = ?))" + NEXT;
+            FREE + " WHERE name = ? AND (" + HolderColumn.IS_ANY + " OR (holder = '' AND notified = ?))" + NEXT;
     /**
      * Does not wait until the release is on disk, only until others see it. If the server crashes before that, the lock
      * is free when its TTL is over, as after the crash of a client. The next grant waits for the disk, and so also for
@@ -76,12 +76,12 @@ final class PostgreSqlRows extends LockRows {
             + " WHERE l.name = unlocked.name RETURNING l.holder, l.last_grant";
 
     /** A released lock is reserved for the notified waiter. Others that asked then would only cost statements. */
-    PostgreSqlRows(Statements sql, Table table) {
+    PostgreSqlRows(Statements sql, QualifiedTable table) {
         super(sql, table, "GREATEST(expires_at, reserved_until)", "array_to_string(waiters, ' ')");
     }
 
     @Override
-    Optional<Notifications> notifications() {
+    Optional<ReleaseNotifications> notifications() {
         return Optional.of(new PostgreSqlNotifications());
     }
 
@@ -125,8 +125,8 @@ final class PostgreSqlRows extends LockRows {
                 request.mayHaveLease() ? RELEASE : RELEASE_QUICKLY,
                 List.of(
                         request.nameBytes(),
-                        Holders.pattern(request.id()),
-                        Holders.revoked(request.id()),
+                        HolderColumn.pattern(request.id()),
+                        HolderColumn.revoked(request.id()),
                         request.ticket()));
     }
 
@@ -138,7 +138,7 @@ final class PostgreSqlRows extends LockRows {
     /** Wakes the first waiter if its next poll may be too late. It asks again, and so learns of the new end. */
     @Override
     void endsIn(Statements sql, SqlRequest holder, Duration time) throws SQLException {
-        if (time.compareTo(Waiters.POLL_WITH_NOTIFICATIONS.multipliedBy(2)) < 0) {
+        if (time.compareTo(SqlWakeups.POLL_WITH_NOTIFICATIONS.multipliedBy(2)) < 0) {
             runAndNotify(sql, FIRST_WAITER, List.of(holder.nameBytes()));
         }
     }

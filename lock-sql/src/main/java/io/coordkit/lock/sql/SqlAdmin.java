@@ -16,12 +16,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Inspects the rows of locks, and releases them by force. A revoked holder's id is {@linkplain Holders marked}, so the
+ * Inspects the rows of locks, and releases them by force. A revoked holder's id is {@linkplain HolderColumn marked}, so the
  * renewals of all releases of Coordkit no longer find the row. Thread-safe.
  */
 final class SqlAdmin implements AdminBackend {
     /** Whether a request still has a certain grant. The arguments are those of {@link #grantOf}. */
-    static final String HAS_GRANT = " WHERE name = ? AND last_grant = ? AND expires_at >= {now} AND " + Holders.IS_ANY;
+    static final String HAS_GRANT =
+            " WHERE name = ? AND last_grant = ? AND expires_at >= {now} AND " + HolderColumn.IS_ANY;
 
     private static final String INSPECT = "SELECT holder, last_grant, expires_at - {now}, {queue} FROM {table}"
             + " WHERE name = ? AND expires_at >= {now}";
@@ -52,12 +53,12 @@ final class SqlAdmin implements AdminBackend {
         String queue = row.getString(4);
         return new LockStatus(
                 name,
-                Holders.id(holder),
+                HolderColumn.id(holder),
                 grant,
                 Optional.of(Instant.ofEpochMilli(grant / 1000)),
                 Optional.of(Duration.ofMillis(row.getLong(3))),
                 queue == null || queue.isEmpty() ? 0 : queue.split(" ", -1).length,
-                Holders.isRevoked(holder));
+                HolderColumn.isRevoked(holder));
     }
 
     @Override
@@ -89,9 +90,9 @@ final class SqlAdmin implements AdminBackend {
     @Override
     public CompletionStage<Boolean> revoke(LockStatus holder, String reason) {
         return force(holder, sql -> {
-            Reasons.store(sql, rows, holder.holder(), reason);
+            ForcedReleaseReasons.store(sql, rows, holder.holder(), reason);
             // Some drivers do not count a row that already has the new value.
-            return sql.update(rows.text(REVOKE), Holders.revoked(holder.holder()), grantOf(holder)) == 1
+            return sql.update(rows.text(REVOKE), HolderColumn.revoked(holder.holder()), grantOf(holder)) == 1
                     || sql.first(row -> true, rows.text(FIND_REVOKED), grantOf(holder))
                             .isPresent();
         });
@@ -127,6 +128,7 @@ final class SqlAdmin implements AdminBackend {
 
     private static List<Object> grantOf(LockStatus holder) {
         String id = holder.holder();
-        return List.of(SqlRequest.bytes(holder.name()), holder.grant(), Holders.pattern(id), Holders.revoked(id));
+        return List.of(
+                SqlRequest.bytes(holder.name()), holder.grant(), HolderColumn.pattern(id), HolderColumn.revoked(id));
     }
 }

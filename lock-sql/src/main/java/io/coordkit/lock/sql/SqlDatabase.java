@@ -1,12 +1,12 @@
 package io.coordkit.lock.sql;
 
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.OwnPool;
-import io.coordkit.jdbc.internal.Session;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.sql.JdbcUrl;
@@ -28,33 +28,33 @@ final class SqlDatabase implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(10);
-    private static final Limits LIMITS = Limits.atMost(Calls.ANSWER_TIMEOUT);
+    private static final StatementTimeouts LIMITS = StatementTimeouts.atMost(SqlLockCalls.ANSWER_TIMEOUT);
     private static final String NAME = "coordkit-lock-sql";
     private static final String PLACE = "Lock database";
 
     private final String place;
     private final LockRows rows;
-    private final Lane statements;
-    private final Lane renewing;
-    private final Calls calls;
-    private final Renewals renewals;
-    private final Waiters waiters;
-    private final OldLocks oldLocks;
+    private final SqlExecutor statements;
+    private final SqlExecutor renewing;
+    private final SqlLockCalls calls;
+    private final SqlRenewals renewals;
+    private final SqlWakeups waiters;
+    private final LockRowPurge rowPurge;
     private final Runnable onClose;
 
     private SqlDatabase(SqlClient client, LockRows rows, String place, Runnable onClose) {
         this.place = place;
         this.rows = rows;
-        this.statements = client.lane(Lane.Use.STATEMENTS, LIMITS);
-        this.renewing = client.lane(Lane.Use.RENEWALS, LIMITS);
-        this.calls = new Calls(client.executor(NAME, MOST_CONNECTIONS - 3), place, Failure::isContention);
-        this.renewals = new Renewals(
+        this.statements = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, LIMITS);
+        this.renewing = client.sqlExecutor(SqlExecutor.Use.RENEWALS, LIMITS);
+        this.calls = new SqlLockCalls(client.executor(NAME, MOST_CONNECTIONS - 3), place, SqlFailureKind::isContention);
+        this.renewals = new SqlRenewals(
                 rows,
                 renewing,
-                new Calls(client.executor(NAME + "-renewals", 1), place, Failure::isContention),
-                new Calls(client.executor(NAME + "-locked-rows", 1), place, Failure.CONFLICT::equals));
-        this.waiters = new Waiters(this, rows, statements, client.threads());
-        this.oldLocks = new OldLocks(this, rows.old());
+                new SqlLockCalls(client.executor(NAME + "-renewals", 1), place, SqlFailureKind::isContention),
+                new SqlLockCalls(client.executor(NAME + "-locked-rows", 1), place, SqlFailureKind.CONFLICT::equals));
+        this.waiters = new SqlWakeups(this, rows, statements, client.threads());
+        this.rowPurge = new LockRowPurge(this, rows.old());
         this.onClose = onClose;
     }
 
@@ -70,16 +70,16 @@ final class SqlDatabase implements AutoCloseable {
     }
 
     /** As {@link #open}, with a connection pool of its own. */
-    static SqlDatabase connect(String url, Login login, Optional<String> schema) {
+    static SqlDatabase connect(String url, DriverLogin login, Optional<String> schema) {
         return withOwnPool(url, login, client -> client.start(schema, LockRows::prepare));
     }
 
     /** As {@link #connect}, for an operator's tool. The table must exist. */
-    static SqlDatabase inspect(String url, Login login, Optional<String> schema) {
+    static SqlDatabase inspect(String url, DriverLogin login, Optional<String> schema) {
         return withOwnPool(UrlSource.existing(url), login, client -> client.inspect(schema, LockRows::prepare));
     }
 
-    private static SqlDatabase withOwnPool(String url, Login login, Function<SqlClient, LockRows> start) {
+    private static SqlDatabase withOwnPool(String url, DriverLogin login, Function<SqlClient, LockRows> start) {
         String place = PLACE + " " + JdbcUrl.place(url);
         UrlSource source = new UrlSource(url, login, CONNECT_TIMEOUT, SOCKET_TIMEOUT);
         OwnPool pool = OwnPool.open(source, NAME, MOST_CONNECTIONS, CONNECT_TIMEOUT, place);
@@ -109,34 +109,34 @@ final class SqlDatabase implements AutoCloseable {
         return rows;
     }
 
-    Renewals renewals() {
+    SqlRenewals renewals() {
         return renewals;
     }
 
-    Waiters waiters() {
+    SqlWakeups waiters() {
         return waiters;
     }
 
-    OldLocks oldLocks() {
-        return oldLocks;
+    LockRowPurge rowPurge() {
+        return rowPurge;
     }
 
-    /** Runs work on another thread; see {@link Calls#call}. */
-    <T> CompletableFuture<T> call(Lane.Work<T> work) {
+    /** Runs work on another thread; see {@link SqlLockCalls#call}. */
+    <T> CompletableFuture<T> call(SqlExecutor.Work<T> work) {
         return calls.call(statements, work);
     }
 
     /** As {@link #call}, but the work gets a connection whenever renewals would. */
-    <T> CompletableFuture<T> callAsRenewal(Lane.Work<T> work) {
+    <T> CompletableFuture<T> callAsRenewal(SqlExecutor.Work<T> work) {
         return calls.call(renewing, work);
     }
 
     /** Takes the lock if it is free. Renewals may keep the connection, so that they have one from the beginning. */
-    Answer request(Session session, SqlRequest request, boolean waits) throws SQLException {
+    Answer request(SqlSession session, SqlRequest request, boolean waits) throws SQLException {
         Answer answer = rows.request(session, request, waits);
         if (answer instanceof Answer.Granted) {
             renewing.keep(session);
-            oldLocks.deleteIfDue();
+            rowPurge.deleteIfDue();
         }
         return answer;
     }

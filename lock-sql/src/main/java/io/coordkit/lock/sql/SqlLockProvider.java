@@ -1,8 +1,8 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Inspection;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.internal.ReadOnlyOpening;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -29,10 +29,10 @@ public final class SqlLockProvider implements LockBackendProvider {
     /** Accepts every URL that the driver accepts. JDBC URLs need not be valid URIs. */
     @Override
     public LockBackend open(String uri, Settings settings) {
-        Login login = Login.of(settings, "", uri);
+        DriverLogin login = DriverLogin.of(settings, "", uri);
         Optional<String> schema = settings.text("schema");
         return new SqlLockBackend(
-                Inspection.isOn(settings)
+                ReadOnlyOpening.isOn(settings)
                         ? SqlDatabase.inspect(uri, login, schema)
                         : SqlDatabase.connect(uri, login, schema));
     }

@@ -1,6 +1,6 @@
 package io.coordkit.lock.sql;
 
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
@@ -103,7 +103,7 @@ public final class SqlLocks {
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
     public static LockClient connect(String uri, LockOptions options, CoordObserver observer) {
-        return on(SqlDatabase.connect(uri, Login.NONE, Optional.empty()), options, observer);
+        return on(SqlDatabase.connect(uri, DriverLogin.NONE, Optional.empty()), options, observer);
     }
 
     private static LockClient on(SqlDatabase database, LockOptions options, CoordObserver observer) {

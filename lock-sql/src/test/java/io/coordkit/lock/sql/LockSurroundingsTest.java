@@ -80,7 +80,7 @@ class LockSurroundingsTest {
                     "UPDATE coordkit_lock SET holder = 'other', expires_at = " + Long.MAX_VALUE
                             + " WHERE name LIKE 'held-%'");
             try (SqlDatabase database = surroundings.open(LockSurroundingsTest::open)) {
-                database.oldLocks()
+                database.rowPurge()
                         .deleteIfDue(System.nanoTime() + TimeUnit.HOURS.toNanos(1))
                         .get(1, TimeUnit.MINUTES);
             }

@@ -97,7 +97,7 @@ class SqlLocksTest {
             WatchedDataSource watched = new WatchedDataSource();
             SqlDatabase client =
                     SqlDatabase.open(watched.over(new UrlDataSource(database.url())), Optional.empty(), () -> {});
-            client.oldLocks().dueIn(Duration.ofDays(1));
+            client.rowPurge().dueIn(Duration.ofDays(1));
             try (LockBackend backend = new SqlLockBackend(client)) {
                 long before = watched.statements();
                 Requests.granted(backend, "a");

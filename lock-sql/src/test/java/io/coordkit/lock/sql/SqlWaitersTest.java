@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class SqlWaitersTest {
     private static final int CLIENTS = TestSize.of(25, 100);
     /** After this time, polling has reached its longest interval. */
-    private static final Duration LONG_WAIT = Waiters.LONGEST_POLL.multipliedBy(10);
+    private static final Duration LONG_WAIT = SqlWakeups.LONGEST_POLL.multipliedBy(10);
 
     private static final Duration MEASURED = Duration.ofSeconds(5);
     /** How often the lock is released on PostgreSQL during the measurement. */
@@ -72,14 +72,14 @@ class SqlWaitersTest {
             // Each client sends one query per interval, and one more at most because of when the measurement begins.
             assertThat(notifiedCost)
                     .isPositive()
-                    .isLessThanOrEqualTo((measured.dividedBy(Waiters.POLL_WITH_NOTIFICATIONS) + 1) * CLIENTS
+                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.POLL_WITH_NOTIFICATIONS) + 1) * CLIENTS
                             + RELEASES * QUERIES_PER_RELEASE);
             assertThat(polling.wakeUps)
                     .as("wake-ups although the lock was never free")
                     .hasValue(0);
             assertThat(pollingCost)
                     .isPositive()
-                    .isLessThanOrEqualTo((measured.dividedBy(Waiters.LONGEST_POLL) + 1) * CLIENTS);
+                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.LONGEST_POLL) + 1) * CLIENTS);
         }
     }
 
@@ -127,7 +127,7 @@ class SqlWaitersTest {
             CompletableFuture<Hold> next = waiting.mutex("a").acquireAsync(MAX_WAIT);
             Thread.sleep(Duration.ofSeconds(2).toMillis()); // the client notices after 1 s that nothing is delivered
             held.close();
-            next.get(Waiters.POLL_WITH_NOTIFICATIONS.toMillis(), TimeUnit.MILLISECONDS)
+            next.get(SqlWakeups.POLL_WITH_NOTIFICATIONS.toMillis(), TimeUnit.MILLISECONDS)
                     .close();
         }
     }
@@ -232,7 +232,7 @@ class SqlWaitersTest {
     @Test
     void aDeadWaiterThatIsNotified_delaysTheNextOneOnlyForAShortTime(PostgreSqlServer server) throws Exception {
         TestDatabase database = new TestDatabase(server.createDatabase("dead"));
-        Duration shortTime = Waiters.POLL_WITH_NOTIFICATIONS.minusSeconds(1);
+        Duration shortTime = SqlWakeups.POLL_WITH_NOTIFICATIONS.minusSeconds(1);
         Duration delay = shortTime;
         for (int i = 0; i < 3 && delay.compareTo(shortTime) >= 0; i++) { // the machine may be slow for a moment
             delay = delayByADeadWaiter(database, "a" + i);

@@ -5,7 +5,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.testkit.lock.BaseLine;
@@ -100,7 +100,7 @@ record TestDatabase(String url) {
         try (Handle handle = sql().open()) {
             Statements sql = Statements.on(handle.getConnection());
             Dialect dialect = sql.dialect();
-            Tables.of(sql, Optional.empty()).create(sql, "coordkit_lock", LockRows.class);
+            TableCatalog.of(sql, Optional.empty()).create(sql, "coordkit_lock", LockRows.class);
             String waited = dialect.kind() == DatabaseKind.POSTGRESQL ? " OR waiters <> '{}'" : "";
             return handle.createQuery(
                             "SELECT name FROM coordkit_lock WHERE expires_at >= " + dialect.nowMillis() + waited)

@@ -2,8 +2,8 @@ package io.coordkit.lock.zookeeper;
 
 import io.coordkit.config.Settings;
 import io.coordkit.internal.CallTimeouts;
-import io.coordkit.internal.Inspection;
 import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;
@@ -66,7 +66,7 @@ final class ZooKeeperLockBackend implements LockBackend {
     private final AtomicLong candidates = new AtomicLong();
     private final Set<QueueEntry> entries = ConcurrentHashMap.newKeySet();
     private final OverdueEntries overdue = new OverdueEntries(timer, entries);
-    private final Removals removals;
+    private final NodeRemovals removals;
     private volatile boolean closing;
 
     private ZooKeeperLockBackend(
@@ -81,7 +81,7 @@ final class ZooKeeperLockBackend implements LockBackend {
         this.calls = new ZooKeeperCalls(curator);
         this.session = new ZooKeeperSession(curator);
         this.wakeups = new ZooKeeperWakeups(calls, session);
-        this.removals = new Removals(timer, () -> curator.getState() == CuratorFrameworkState.STOPPED);
+        this.removals = new NodeRemovals(timer, () -> curator.getState() == CuratorFrameworkState.STOPPED);
     }
 
     /** Returns a backend with a connection of its own, whose session timeout is the TTL. */
@@ -92,7 +92,7 @@ final class ZooKeeperLockBackend implements LockBackend {
                 ttl,
                 settings,
                 "",
-                own -> Inspection.isOn(settings)
+                own -> ReadOnlyOpening.isOn(settings)
                         ? inspecting(own, ttl, prefix)
                         : over(own.curator(), ttl, prefix, own::close));
     }
@@ -176,7 +176,7 @@ final class ZooKeeperLockBackend implements LockBackend {
         return timer;
     }
 
-    Removals removals() {
+    NodeRemovals removals() {
         return removals;
     }
 

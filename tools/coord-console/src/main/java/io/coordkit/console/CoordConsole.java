@@ -1,7 +1,7 @@
 package io.coordkit.console;
 
 import io.coordkit.Coordkit;
-import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.web.ConsoleServer;
 import io.coordkit.internal.Stores;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     private static CoordConsole start(Coordkit kit, int port, boolean isReadOnly) throws IOException {
-        Identity identity = Identity.ofRunning("", Stores.of(kit)::all);
+        ApplicationIdentity identity = ApplicationIdentity.ofRunning("", Stores.of(kit)::all);
         return new CoordConsole(ConsoleServer.start(identity, kit, port, isReadOnly));
     }
 

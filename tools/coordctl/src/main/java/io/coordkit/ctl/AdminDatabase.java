@@ -6,9 +6,9 @@ import io.coordkit.config.Settings;
 import io.coordkit.console.internal.MessageSection;
 import io.coordkit.console.internal.SagaSection;
 import io.coordkit.console.internal.Section;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.EmbeddedFiles;
-import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.sql.JdbcUrl;
@@ -33,7 +33,7 @@ final class AdminDatabase<A> implements Supplier<A> {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
     private static final int CONNECTIONS = 4;
 
-    private final Invocation call;
+    private final CommandContext call;
     private final BiFunction<DataSource, Optional<String>, A> open;
     private final Optional<String> schema;
     private final String name;
@@ -43,7 +43,7 @@ final class AdminDatabase<A> implements Supplier<A> {
     private @Nullable A admin;
 
     private static <A> AdminDatabase<A> of(
-            Invocation call, String part, BiFunction<DataSource, Optional<String>, A> open) {
+            CommandContext call, String part, BiFunction<DataSource, Optional<String>, A> open) {
         Optional<String> uri =
                 call.application().uri().filter(any -> !call.application().has(part));
         Settings settings = uri.isPresent()
@@ -56,7 +56,7 @@ final class AdminDatabase<A> implements Supplier<A> {
 
     /** @param key the setting or option that has given the URL */
     AdminDatabase(
-            Invocation call,
+            CommandContext call,
             String part,
             Settings settings,
             String key,
@@ -71,11 +71,11 @@ final class AdminDatabase<A> implements Supplier<A> {
         this.schema = settings.text("schema");
         this.name = "The database of the " + part + " (" + setting + ")";
         this.direct = new UrlSource(
-                EmbeddedFiles.existing(url, true), Login.of(settings, "", url), CONNECT_TIMEOUT, ANSWER_TIMEOUT);
+                EmbeddedFiles.existing(url, true), DriverLogin.of(settings, "", url), CONNECT_TIMEOUT, ANSWER_TIMEOUT);
         this.source = EmbeddedFiles.isUrl(url) ? direct : null;
     }
 
-    static SagaSection sagas(Invocation call) {
+    static SagaSection sagas(CommandContext call) {
         return new SagaSection(of(call, "sagas", (source, schema) -> {
             SqlSagas.Builder builder = SqlSagas.builder(source);
             schema.ifPresent(builder::schema);
@@ -83,7 +83,7 @@ final class AdminDatabase<A> implements Supplier<A> {
         }));
     }
 
-    static MessageSection messages(Invocation call) {
+    static MessageSection messages(CommandContext call) {
         return new MessageSection(of(call, "outbox", (source, schema) -> {
             SqlOutbox.Builder builder = SqlOutbox.builder(source);
             schema.ifPresent(builder::schema);
@@ -92,7 +92,7 @@ final class AdminDatabase<A> implements Supplier<A> {
     }
 
     /** Returns the sections for the console, as far as the application has sagas and an outbox. */
-    static List<Section> sections(Invocation call) {
+    static List<Section> sections(CommandContext call) {
         List<Section> sections = new ArrayList<>();
         if (call.application().has("sagas")) {
             SagaSection sagas = sagas(call);
@@ -117,7 +117,7 @@ final class AdminDatabase<A> implements Supplier<A> {
             }
             return admin;
         } catch (CoordException e) {
-            throw Failure.cause(e)
+            throw SqlFailureKind.cause(e)
                     .map(cause -> EmbeddedFiles.failure(name, cause))
                     .orElse(e);
         } finally {

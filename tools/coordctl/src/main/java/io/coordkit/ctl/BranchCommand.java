@@ -1,9 +1,9 @@
 package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.BranchSection;
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Settling;
+import io.coordkit.console.internal.SettleActions;
 import io.coordkit.txn.Payload;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +39,7 @@ abstract class BranchCommand {
         private @Nullable BranchCommand kind;
 
         /** Fails if the table is missing, because an empty list would hide a wrong database. */
-        BranchSection section(Invocation call) {
+        BranchSection section(CommandContext call) {
             BranchSection section = new BranchSection(kind instanceof Outside, ParticipantDatabase.require(call));
             if (!section.hasTable()) {
                 throw new ConfigurationException(section.title() + " have no table in this database, or the account may"
@@ -64,7 +64,7 @@ abstract class BranchCommand {
         private final RowLimit limit = new RowLimit();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             Map<String, String> filters = Map.of("state", state.toLowerCase(Locale.ROOT), "participant", participant);
             return call.printer().list(section(call), filters, limit);
         }
@@ -76,7 +76,7 @@ abstract class BranchCommand {
         private String id = "";
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer().show(section(call), id);
         }
     }
@@ -98,23 +98,24 @@ abstract class BranchCommand {
                 description = "Refuse unless the branch still has this revision, which show prints.")
         String revision = "";
 
-        int act(Invocation call, String action, Optional<Payload> result) throws InterruptedException {
-            return call.printer().act(section(call), new Order(action, id, revision, call.operator(), reason, result));
+        int act(CommandContext call, String action, Optional<Payload> result) throws InterruptedException {
+            return call.printer()
+                    .act(section(call), new ActionRequest(action, id, revision, call.operator(), reason, result));
         }
     }
 
     @Command(name = "stop", description = "End the repeats of a call, so that you can check and settle it.")
     static final class Stop extends Change {
         @Override
-        public int run(Invocation call) throws InterruptedException {
-            return act(call, Settling.STOP, Optional.empty());
+        public int run(CommandContext call) throws InterruptedException {
+            return act(call, SettleActions.STOP, Optional.empty());
         }
     }
 
     @Command(name = "retry", description = "Repeat a stopped call. If you have changed data, settle it instead.")
     static final class Retry extends Change {
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return act(call, BranchSection.RETRY, Optional.empty());
         }
     }
@@ -122,10 +123,10 @@ abstract class BranchCommand {
     @Command(name = "settle", description = "Say what has happened to a stopped call. Needs --if-revision.")
     static final class Settle extends Change {
         @Mixin
-        private final Settlement settlement = new Settlement();
+        private final SettleOptions settlement = new SettleOptions();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             if (revision.isEmpty()) {
                 throw new IllegalArgumentException("Give --if-revision, as show has printed it before your check");
             }

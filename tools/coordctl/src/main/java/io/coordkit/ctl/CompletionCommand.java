@@ -19,10 +19,10 @@ final class CompletionCommand implements Subcommand {
     private static final Pattern COMPLETE_ALIASES = Pattern.compile(" *#.*\\R *setopt COMPLETE_ALIASES\\R");
 
     @Override
-    public int run(Invocation call) {
+    public int run(CommandContext call) {
         String script = VALUES.matcher(AutoComplete.bash("coordctl", Coordctl.commandLine()))
                 .replaceAll(values -> Matcher.quoteReplacement(values.group().toLowerCase(Locale.ROOT)));
         call.printer().text(COMPLETE_ALIASES.matcher(script).replaceFirst(""));
-        return Exit.DONE;
+        return ExitCode.DONE;
     }
 }

@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.web.ConsoleServer;
 import io.coordkit.internal.StoreUse;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Serves the console's page for the {@link Sections} until the process is stopped. */
+/** Serves the console's page for the {@link ConsoleSections} until the process is stopped. */
 @Command(
         name = "console",
         description = "Serve a web page on 127.0.0.1 that shows what needs attention.",
@@ -27,9 +27,9 @@ final class ConsoleCommand implements Subcommand {
     private boolean actions;
 
     @Override
-    public int run(Invocation call) throws InterruptedException {
+    public int run(CommandContext call) throws InterruptedException {
         List<Section> sections = new ArrayList<>();
-        Sections.ALL.forEach(subject -> sections.addAll(subject.apply(call)));
+        ConsoleSections.ALL.forEach(subject -> sections.addAll(subject.apply(call)));
         if (sections.isEmpty()) {
             throw new ConfigurationException("There are no settings that begin with coordkit. Name the application's"
                     + " file with --config, or the store with --uri");
@@ -40,36 +40,36 @@ final class ConsoleCommand implements Subcommand {
                     .forEach(part -> call.message("If the database has the part '" + part
                             + "', show it with: --set coordkit." + part + ".database=app:database"));
         }
-        Identity identity = identity(call);
+        ApplicationIdentity identity = identity(call);
         CountDownLatch stopped = new CountDownLatch(1);
         var unused = call.closeLater(StopSignal.watch()).received().thenRun(stopped::countDown);
         try (ConsoleServer server = ConsoleServer.start(identity, sections, port, !actions, call.operator())) {
-            Printer printer = call.printer();
+            SectionPrinter printer = call.printer();
             String address = server.uri().toString();
-            printer.text(printer.isJson() ? Values.json(Map.of("uri", address)) : address);
+            printer.text(printer.isJson() ? CellText.json(Map.of("uri", address)) : address);
             call.message("Open this address in a browser. " + (actions ? "" : "Add --actions to allow actions. ")
                     + "Stop with Ctrl-C");
             stopped.await();
-            return Exit.DONE;
+            return ExitCode.DONE;
         } catch (IOException e) {
             call.message("Port " + port + " cannot be used: " + e.getMessage() + ". Choose another one with --port");
-            return Exit.FAILED;
+            return ExitCode.FAILED;
         }
     }
 
     /** The console does not need every part of the settings, so it also starts if one of them is unclear. */
-    private static Identity identity(Invocation call) {
+    private static ApplicationIdentity identity(CommandContext call) {
         String name = name(call);
         try {
             List<StoreUse> stores = call.stores();
-            return new Identity(name, "coordctl", () -> stores, "The settings name no store.");
+            return new ApplicationIdentity(name, "coordctl", () -> stores, "The settings name no store.");
         } catch (ConfigurationException e) {
             call.message("The stores are not listed: " + e.getMessage());
-            return new Identity(name, "coordctl", List::of, String.valueOf(e.getMessage()));
+            return new ApplicationIdentity(name, "coordctl", List::of, String.valueOf(e.getMessage()));
         }
     }
 
-    private static String name(Invocation call) {
+    private static String name(CommandContext call) {
         try {
             return call.application().property("spring.application.name").orElse("");
         } catch (ConfigurationException unresolved) {

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.config.internal.Durations;
+import io.coordkit.config.internal.DurationParser;
 import io.coordkit.ctl.job.LostVariables;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -76,7 +76,7 @@ public final class Coordctl {
     static int run(List<String> arguments, Map<String, String> variables, OutputStream out, OutputStream err) {
         Coordctl root = new Coordctl();
         Terminal terminal = new Terminal(out, err);
-        int code = Exit.DONE;
+        int code = ExitCode.DONE;
         try {
             code = root.execute(arguments, variables, terminal);
             terminal.flush();
@@ -90,14 +90,14 @@ public final class Coordctl {
                 terminal.message("Did you mean " + String.join(" or ", unmatched.getSuggestions()) + "?");
             }
             terminal.message("See '" + e.getCommandLine().getCommandSpec().qualifiedName() + " --help'");
-            return Exit.CALLED_WRONGLY;
+            return ExitCode.CALLED_WRONGLY;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             terminal.message("Interrupted");
-            return Exit.FAILED;
+            return ExitCode.FAILED;
         } catch (RuntimeException | LinkageError e) {
             terminal.failure(e, root.options.verbose);
-            return Exit.of(e);
+            return ExitCode.of(e);
         }
     }
 
@@ -116,7 +116,7 @@ public final class Coordctl {
     }
 
     private static Duration duration(String text) {
-        return Durations.withUnit(text)
+        return DurationParser.withUnit(text)
                 .filter(duration -> !duration.isNegative())
                 .orElseThrow(() -> new CommandLine.TypeConversionException(
                         "'" + text + "' is no duration such as 500ms, 30s, 5m, 2h or 7d"));
@@ -141,19 +141,19 @@ public final class Coordctl {
         if (version) {
             String number = Coordctl.class.getPackage().getImplementationVersion();
             terminal.line("coordctl " + Objects.requireNonNullElse(number, "(unknown version)"));
-            return Exit.DONE;
+            return ExitCode.DONE;
         }
         if (commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
             usage(last).lines().forEach(terminal::line);
-            return Exit.DONE;
+            return ExitCode.DONE;
         }
         if (!(last.getCommand() instanceof Subcommand command)) {
             terminal.help(usage(last));
-            return Exit.CALLED_WRONGLY;
+            return ExitCode.CALLED_WRONGLY;
         }
         StderrLog.show(options.verbose);
         MySqlUrls.register();
-        try (Invocation call = new Invocation(options, variables, terminal)) {
+        try (CommandContext call = new CommandContext(options, variables, terminal)) {
             return command.run(call);
         }
     }

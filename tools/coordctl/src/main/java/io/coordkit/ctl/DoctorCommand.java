@@ -31,9 +31,9 @@ final class DoctorCommand implements Subcommand {
     private Duration timeout = Duration.ofSeconds(5);
 
     @Override
-    public int run(Invocation call) throws InterruptedException {
+    public int run(CommandContext call) throws InterruptedException {
         if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofHours(1)) > 0) {
-            throw new IllegalArgumentException("--timeout must be from 1s to 1h, was " + Values.plain(timeout));
+            throw new IllegalArgumentException("--timeout must be from 1s to 1h, was " + CellText.plain(timeout));
         }
         List<Finding> findings = Doctor.examine(call.application(), timeout);
         try {
@@ -51,12 +51,12 @@ final class DoctorCommand implements Subcommand {
                 .filter(each -> each.level() == Level.PROBLEM || (strict && each.level() != Level.OK))
                 .toList();
         if (failed.isEmpty()) {
-            return Exit.DONE;
+            return ExitCode.DONE;
         }
-        return failed.stream().allMatch(Finding::isUnanswered) ? Exit.UNREACHABLE : Exit.FAILED;
+        return failed.stream().allMatch(Finding::isUnanswered) ? ExitCode.UNREACHABLE : ExitCode.FAILED;
     }
 
-    private static void print(Printer printer, List<Finding> findings) {
+    private static void print(SectionPrinter printer, List<Finding> findings) {
         if (printer.isJson()) {
             printer.table(
                     List.of("level", "store", "parts", "check", "finding", "remedy"),

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.IdSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.ctl.settings.Application;
+import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import java.util.List;
@@ -23,14 +23,14 @@ import picocli.CommandLine.Option;
         subcommands = {IdDecodeCommand.class, IdCommand.Tags.class, IdCommand.Workers.class, IdCommand.Ranges.class})
 final class IdCommand {
     /** Returns the views of all tags in the application's settings. */
-    static List<IdView> views(Invocation call) {
+    static List<IdView> views(CommandContext call) {
         return call.application().names("ids").stream()
                 .map(tag -> call.closeLater(IdViews.open(tag, call.application().part("ids." + tag))))
                 .toList();
     }
 
     /** Returns the settings of a tag, or says which tags there are. */
-    static Settings settings(Application application, String tag) {
+    static Settings settings(ApplicationSettings application, String tag) {
         Set<String> tags = application.names("ids");
         if (!tags.contains(tag)) {
             throw new ConfigurationException("There are no settings that begin with coordkit.ids." + tag + ". "
@@ -52,9 +52,9 @@ final class IdCommand {
          * @param type the type of a tag that has no settings
          * @param storeKey the setting of such a tag that {@code --uri} gives
          */
-        final int list(Invocation call, Function<List<IdView>, Section> section, String type, String storeKey)
+        final int list(CommandContext call, Function<List<IdView>, Section> section, String type, String storeKey)
                 throws InterruptedException {
-            Application application = call.application();
+            ApplicationSettings application = call.application();
             List<IdView> views;
             if (tag != null) {
                 Settings settings = application.uri().isEmpty()
@@ -80,7 +80,7 @@ final class IdCommand {
     @Command(name = "ls", description = "List the tags, and when each Snowflake layout is used up.")
     static final class Tags extends Listed {
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return list(call, IdSections::generators, IdView.SNOWFLAKE, "worker-store");
         }
     }
@@ -88,7 +88,7 @@ final class IdCommand {
     @Command(name = "workers", description = "List the leased worker numbers, with their holders and reserved times.")
     static final class Workers extends Listed {
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return list(call, IdSections::workers, IdView.SNOWFLAKE, "worker-store");
         }
     }
@@ -96,7 +96,7 @@ final class IdCommand {
     @Command(name = "ranges", description = "List the next id of each store of ranges, and how many ids are left.")
     static final class Ranges extends Listed {
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return list(call, IdSections::ranges, IdView.SEGMENT, "store");
         }
     }

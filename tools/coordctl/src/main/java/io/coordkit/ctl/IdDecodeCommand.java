@@ -52,7 +52,7 @@ final class IdDecodeCommand implements Subcommand {
     String prefix;
 
     @Override
-    public int run(Invocation call) {
+    public int run(CommandContext call) {
         if (prefix != null && !text.startsWith(prefix)) {
             throw new IllegalArgumentException("id must begin with '" + prefix + "', was '" + text + "'");
         }
@@ -64,10 +64,10 @@ final class IdDecodeCommand implements Subcommand {
         facts.put("format", written.label());
         facts.putAll(call.closeLater(view(call)).decode(id));
         call.printer().facts(facts);
-        return Exit.DONE;
+        return ExitCode.DONE;
     }
 
-    private IdView view(Invocation call) {
+    private IdView view(CommandContext call) {
         Optional<String> chosen = Optional.ofNullable(tag).or(() -> onlyTag(call));
         Settings settings =
                 chosen.map(name -> IdCommand.settings(call.application(), name)).orElse(Settings.NONE);
@@ -81,7 +81,7 @@ final class IdDecodeCommand implements Subcommand {
     }
 
     /** A wrong layout gives a wrong time without an error. So nothing is guessed if there are several tags. */
-    private Optional<String> onlyTag(Invocation call) {
+    private Optional<String> onlyTag(CommandContext call) {
         Set<String> tags = call.application().names("ids");
         if (tags.size() > 1 && layout == null) {
             throw new IllegalArgumentException("The application has the tags " + tags + ". Add --tag or --layout");

@@ -2,9 +2,9 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.Detail;
+import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.PreparedSection;
-import io.coordkit.txn.internal.TxnDesk;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,29 +21,29 @@ import picocli.CommandLine.Command;
         subcommands = InDoubtEndCommand.class)
 final class InDoubtCommand implements Subcommand {
     /** Opens the log and the databases of two-phase commit. */
-    static TxnDesk desk(Invocation call) {
+    static TxnOperatorView operatorView(CommandContext call) {
         if (!call.application().has(TxnStores.TWO_PHASE)) {
             throw new ConfigurationException(
                     "in-doubt needs the settings coordkit.two-phase.log and"
                             + " coordkit.two-phase.databases. If the application uses two-phase commit, name its file with --config");
         }
-        TxnDesk desk = TxnStores.desk(call, TxnStores.TWO_PHASE);
+        TxnOperatorView operatorView = TxnStores.operatorView(call, TxnStores.TWO_PHASE);
         try {
-            desk.log().identity();
+            operatorView.log().identity();
         } catch (ConfigurationException e) {
             throw new ConfigurationException(
                     e.getMessage() + ". If the log is lost, create an empty one: start the application, or run the SQL"
                             + " of coordctl schema",
                     e);
         }
-        return desk;
+        return operatorView;
     }
 
     @Override
-    public int run(Invocation call) {
-        PreparedSection section = new PreparedSection(List.of(desk(call)));
+    public int run(CommandContext call) {
+        PreparedSection section = new PreparedSection(List.of(operatorView(call)));
         List<CoordException> failures = new ArrayList<>();
-        List<Detail> branches = section.branches(failure -> failures.add(failure.getValue()));
+        List<ItemDetail> branches = section.branches(failure -> failures.add(failure.getValue()));
         call.printer()
                 .table(
                         section.columns(),
@@ -52,14 +52,14 @@ final class InDoubtCommand implements Subcommand {
         if (branches.isEmpty() && failures.isEmpty() && !call.printer().isJson()) {
             call.message(section.title() + ": none found");
         }
-        return failures.isEmpty() ? Exit.DONE : Exit.of(failures.get(0));
+        return failures.isEmpty() ? ExitCode.DONE : ExitCode.of(failures.get(0));
     }
 
-    private static Map<String, Object> values(Detail branch) {
+    private static Map<String, Object> values(ItemDetail branch) {
         Map<String, Object> values = new LinkedHashMap<>(branch.row().cells());
         values.putAll(branch.facts());
-        if (!branch.row().trouble().isEmpty()) {
-            values.put(Listing.ATTENTION, branch.row().trouble());
+        if (!branch.row().attention().isEmpty()) {
+            values.put(RowPrinter.ATTENTION, branch.row().attention());
         }
         return values;
     }

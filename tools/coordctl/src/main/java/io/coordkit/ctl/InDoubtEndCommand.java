@@ -1,14 +1,14 @@
 package io.coordkit.ctl;
 
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.Result;
-import io.coordkit.console.internal.Result.Kind;
+import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.ActionResult.Kind;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.internal.XaAccess.Prepared;
 import io.coordkit.txn.spi.TxnNames;
@@ -60,7 +60,7 @@ final class InDoubtEndCommand implements Subcommand {
     private Map<String, String> participants = new HashMap<>();
 
     @Override
-    public int run(Invocation call) {
+    public int run(CommandContext call) {
         if (logLost ? commit == abort : commit || abort) {
             throw new IllegalArgumentException(
                     logLost
@@ -69,40 +69,46 @@ final class InDoubtEndCommand implements Subcommand {
         }
         TxnNames.gid(gid);
         participants.values().forEach(TxnNames::participant);
-        String signature = LogText.line(Secrets.hide(call.operator() + ": " + TxnAdmin.requireReason(reason)));
-        TxnDesk desk = InDoubtCommand.desk(call);
-        XaAccess.Listing listing = Objects.requireNonNull(desk.databases()).prepared();
+        String signature = LogText.line(SecretMasking.hide(call.operator() + ": " + TxnAdmin.requireReason(reason)));
+        TxnOperatorView operatorView = InDoubtCommand.operatorView(call);
+        XaAccess.Listing listing =
+                Objects.requireNonNull(operatorView.databases()).prepared();
         List<CoordException> failures = new ArrayList<>(listing.failures().values());
         List<Prepared> branches = listing.branches().stream()
                 .filter(branch -> branch.gid().equals(gid))
                 .toList();
-        Result result;
+        ActionResult result;
         try {
             result = branches.isEmpty()
                     ? result(Kind.NOT_FOUND, "has no prepared branch in the databases that have answered")
-                    : end(decide(call, desk, branches, signature), signature, failures, desk);
+                    : end(decide(call, operatorView, branches, signature), signature, failures, operatorView);
         } catch (PreparedDecisions.Refusal refusal) {
             result = result(Kind.REFUSED, String.valueOf(refusal.getMessage()));
         }
         int code = call.printer().result(gid, result);
         failures.forEach(failure -> call.message(String.valueOf(failure.getMessage())));
-        return failures.isEmpty() ? code : Exit.of(failures.get(0));
+        return failures.isEmpty() ? code : ExitCode.of(failures.get(0));
     }
 
-    private Map<Prepared, Boolean> decide(Invocation call, TxnDesk desk, List<Prepared> branches, String signature)
+    private Map<Prepared, Boolean> decide(
+            CommandContext call, TxnOperatorView operatorView, List<Prepared> branches, String signature)
             throws PreparedDecisions.Refusal {
-        PreparedDecisions decisions = new PreparedDecisions(desk.log(), gid, signature);
+        PreparedDecisions decisions = new PreparedDecisions(operatorView.log(), gid, signature);
         if (!logLost) {
             return decisions.byLog(branches, participants);
         }
         // A coordinator of TCC can call a participant of two-phase commit too.
         if (call.application().has("tcc")) {
-            decisions.refuseIfOf(TxnStores.desk(call, "tcc").log(), branches);
+            decisions.refuseIfOf(TxnStores.operatorView(call, "tcc").log(), branches);
         }
         return decisions.byOperator(branches, commit);
     }
 
-    private Result end(Map<Prepared, Boolean> plan, String signature, List<CoordException> failures, TxnDesk desk) {
+    private ActionResult end(
+            Map<Prepared, Boolean> plan,
+            String signature,
+            List<CoordException> failures,
+            TxnOperatorView operatorView) {
         List<String> lines = new ArrayList<>();
         plan.forEach((branch, commits) -> {
             String place = "branch " + branch.branch() + " in database '" + branch.database() + "' ";
@@ -122,8 +128,8 @@ final class InDoubtEndCommand implements Subcommand {
                     "may still have prepared branches, because a database has failed. Run this command again"
                             + (lines.isEmpty() ? "" : ". So far: " + ended));
         }
-        boolean isStuck =
-                !logLost && desk.log().find(gid).filter(TxnEntry::needsOperator).isPresent();
+        boolean isStuck = !logLost
+                && operatorView.log().find(gid).filter(TxnEntry::needsOperator).isPresent();
         return result(
                 Kind.DONE,
                 "is decided: " + ended + ". Branches in databases outside coordkit.two-phase.databases stay prepared"
@@ -131,7 +137,7 @@ final class InDoubtEndCommand implements Subcommand {
                         + (isStuck ? ". It still needs attention. See: " + TxnCommands.show(gid) : ""));
     }
 
-    private Result result(Kind kind, String text) {
-        return new Result(kind, "Transaction '" + Secrets.hide(gid) + "' " + text);
+    private ActionResult result(Kind kind, String text) {
+        return new ActionResult(kind, "Transaction '" + SecretMasking.hide(gid) + "' " + text);
     }
 }

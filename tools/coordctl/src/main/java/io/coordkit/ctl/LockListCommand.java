@@ -22,8 +22,8 @@ final class LockListCommand implements Subcommand {
     final RowLimit limit = new RowLimit();
 
     @Override
-    public int run(Invocation call) throws InterruptedException {
+    public int run(CommandContext call) throws InterruptedException {
         Map<String, String> filters = Map.of("prefix", prefix, "kind", kind == null ? "" : kind.label());
-        return call.printer().list(LockName.section(call), filters, limit);
+        return call.printer().list(LockNameOptions.section(call), filters, limit);
     }
 }

@@ -2,10 +2,10 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.LockSection;
-import io.coordkit.console.internal.Order;
-import io.coordkit.internal.Secrets;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.redis.internal.RedisFailure;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -27,7 +27,7 @@ final class LockReleaseCommand implements Subcommand {
     private static final Pattern NO_RIGHT_IN_REDIS = Pattern.compile("NOPERM|ACL failure|user executing the script");
 
     @Mixin
-    final LockName lock = new LockName();
+    final LockNameOptions lock = new LockNameOptions();
 
     @Option(names = "--reason", required = true, paramLabel = "TEXT", description = "Why you release the lock.")
     String reason = "";
@@ -47,16 +47,16 @@ final class LockReleaseCommand implements Subcommand {
     boolean now;
 
     @Override
-    public int run(Invocation call) throws InterruptedException {
-        LockSection locks = LockName.section(call);
+    public int run(CommandContext call) throws InterruptedException {
+        LockSection locks = LockNameOptions.section(call);
         String action = now ? LockSection.RELEASE_NOW : LockSection.RELEASE;
         String seen = token == null ? "" : token.toString();
         try {
-            return call.printer().act(locks, new Order(action, lock.key(locks), seen, call.operator(), reason));
+            return call.printer().act(locks, new ActionRequest(action, lock.key(locks), seen, call.operator(), reason));
         } catch (CoordException e) {
             String refusal = refusal(e).orElseThrow(() -> e);
             throw new ConfigurationException(
-                    "The store has refused to release lock '" + Secrets.hide(lock.name) + "' for this reason: "
+                    "The store has refused to release lock '" + SecretMasking.hide(lock.name) + "' for this reason: "
                             + refusal + ". Use the primary server, and an account that may write",
                     e);
         }
@@ -64,8 +64,8 @@ final class LockReleaseCommand implements Subcommand {
 
     /** Returns the store's words if it forbids the write. The library reports this as an unreachable store. */
     private static Optional<String> refusal(CoordException failure) {
-        return Failure.of(failure).isForbidden()
-                ? Optional.of(Failure.reason(failure))
+        return SqlFailureKind.of(failure).isForbidden()
+                ? Optional.of(SqlFailureKind.reason(failure))
                 : Optional.ofNullable(failure.getCause())
                         .map(RedisFailure::reason)
                         .filter(NO_RIGHT_IN_REDIS.asPredicate());

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -80,7 +80,7 @@ final class LockRunCommand implements Subcommand {
     private @Nullable CommandSpec spec;
 
     @Override
-    public int run(Invocation call) throws InterruptedException {
+    public int run(CommandContext call) throws InterruptedException {
         List<String> words = commandAfterDashes();
         Settings settings = call.application().require("locks");
         String uri = settings.requireText("uri");
@@ -106,13 +106,13 @@ final class LockRunCommand implements Subcommand {
                 }
                 release(acquired.get(), call);
             }
-            return Exit.FAILED;
+            return ExitCode.FAILED;
         }
         if (acquired.isEmpty()) {
             if (!skipIfBusy) {
-                call.message("Lock '" + Secrets.hide(name) + "' is busy, so the command was not run");
+                call.message("Lock '" + SecretMasking.hide(name) + "' is busy, so the command was not run");
             }
-            return skipIfBusy ? Exit.DONE : Exit.BUSY;
+            return skipIfBusy ? ExitCode.DONE : ExitCode.BUSY;
         }
         Hold hold = acquired.get();
         if (!atLeast.isZero()) {
@@ -122,7 +122,7 @@ final class LockRunCommand implements Subcommand {
         try {
             return new LockedJob(hold, ttl, grace, call::message)
                     .run(words, stop.received()::isDone)
-                    .orElse(Exit.FAILED);
+                    .orElse(ExitCode.FAILED);
         } catch (IOException e) {
             call.message(String.valueOf(e.getMessage()));
             return NO_SUCH_COMMAND;
@@ -181,7 +181,7 @@ final class LockRunCommand implements Subcommand {
         }
     }
 
-    private static void release(Hold hold, Invocation call) throws InterruptedException {
+    private static void release(Hold hold, CommandContext call) throws InterruptedException {
         try {
             hold.closeAndWait(RELEASE_WAIT);
         } catch (LockUnreachableException e) {

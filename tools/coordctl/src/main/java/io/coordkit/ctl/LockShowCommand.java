@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.console.internal.LockSection;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -9,13 +9,13 @@ import picocli.CommandLine.Mixin;
 @Command(name = "show", description = "Show the holder of a lock. The exit code is 3 if the lock is free.")
 final class LockShowCommand implements Subcommand {
     @Mixin
-    final LockName lock = new LockName();
+    final LockNameOptions lock = new LockNameOptions();
 
     @Override
-    public int run(Invocation call) throws InterruptedException {
-        LockSection locks = LockName.section(call);
+    public int run(CommandContext call) throws InterruptedException {
+        LockSection locks = LockNameOptions.section(call);
         String asKind = lock.kind == null ? "" : " with the kind " + lock.kind.label();
         return call.printer()
-                .show(locks, lock.key(locks), "Lock '" + Secrets.hide(lock.name) + "' is not held" + asKind);
+                .show(locks, lock.key(locks), "Lock '" + SecretMasking.hide(lock.name) + "' is not held" + asKind);
     }
 }

@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
+import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.MessageSection;
-import io.coordkit.console.internal.Order;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class MessageCommand {
     @Command(name = "backlog", description = "Count the messages of each destination, with the age of the oldest one.")
     static final class Backlog implements Subcommand {
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer().list(AdminDatabase.messages(call).backlog(), Map.of(), new RowLimit());
         }
     }
@@ -41,7 +41,7 @@ final class MessageCommand {
         @Option(
                 names = "--state",
                 paramLabel = "S",
-                completionCandidates = Candidates.MessageStates.class,
+                completionCandidates = CompletionCandidates.MessageStates.class,
                 description = "attention (has failed, and blocks its key) or skipped.")
         private String state = "";
 
@@ -58,7 +58,7 @@ final class MessageCommand {
         private final RowLimit limit = new RowLimit();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             Map<String, String> filters = Map.of(
                     "state",
                     state.toLowerCase(Locale.ROOT),
@@ -78,7 +78,7 @@ final class MessageCommand {
         private String id = "";
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer().show(AdminDatabase.messages(call), id);
         }
     }
@@ -95,14 +95,14 @@ final class MessageCommand {
         private String destination = "";
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why. It is logged with your name.")
-        private String reason = Retries.NO_REASON;
+        private String reason = BulkAction.NO_REASON;
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             if (ids.isEmpty() == destination.isEmpty()) {
                 throw new IllegalArgumentException("Give either ids or --destination");
             }
-            Retries retries = new Retries(call, AdminDatabase.messages(call), MessageSection.RETRY, reason);
+            BulkAction retries = new BulkAction(call, AdminDatabase.messages(call), MessageSection.RETRY, reason);
             return ids.isEmpty() ? retries.ofAll(Map.of("destination", destination)) : retries.of(ids);
         }
     }
@@ -131,11 +131,11 @@ final class MessageCommand {
         private String failures = "";
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer()
                     .act(
                             AdminDatabase.messages(call),
-                            new Order(MessageSection.SKIP, id, failures, call.operator(), reason));
+                            new ActionRequest(MessageSection.SKIP, id, failures, call.operator(), reason));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.coordkit.ctl;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.BranchSection;
-import io.coordkit.ctl.settings.Application;
+import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import java.util.List;
@@ -20,14 +20,14 @@ final class ParticipantDatabase {
 
     private ParticipantDatabase() {}
 
-    static Supplier<List<BranchAdmin>> require(Invocation call) {
+    static Supplier<List<BranchAdmin>> require(CommandContext call) {
         return find(call)
                 .orElseThrow(() -> new ConfigurationException("The participant's database is unknown. Give its JDBC URL"
                         + " with --uri, or name the application's file with --config"));
     }
 
     /** Returns the sections for the console; none unless the application may have participants in a known database. */
-    static List<BranchSection> sections(Invocation call) {
+    static List<BranchSection> sections(CommandContext call) {
         if (!call.application().has("tcc") && !call.application().has(PART)) {
             return List.of();
         }
@@ -41,8 +41,8 @@ final class ParticipantDatabase {
         }
     }
 
-    private static Optional<Supplier<List<BranchAdmin>>> find(Invocation call) {
-        Application application = call.application();
+    private static Optional<Supplier<List<BranchAdmin>>> find(CommandContext call) {
+        ApplicationSettings application = call.application();
         if (application.uri().isPresent()) {
             return open(call, application.part(application.has(PART) ? PART : "tcc"), "--uri", application.uri());
         }
@@ -57,7 +57,7 @@ final class ParticipantDatabase {
     }
 
     private static Optional<Supplier<List<BranchAdmin>>> open(
-            Invocation call, Settings settings, String key, Optional<String> address) {
+            CommandContext call, Settings settings, String key, Optional<String> address) {
         Optional<String> ownSchema =
                 call.application().has(PART) ? call.application().part(PART).text("schema") : Optional.empty();
         return address.filter(url -> url.startsWith("jdbc:"))

@@ -1,8 +1,8 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.Order;
+import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.SagaSection;
-import io.coordkit.console.internal.Settling;
+import io.coordkit.console.internal.SettleActions;
 import io.coordkit.txn.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class SagaCommand {
         @Option(
                 names = "--state",
                 paramLabel = "S",
-                completionCandidates = Candidates.SagaStates.class,
+                completionCandidates = CompletionCandidates.SagaStates.class,
                 description =
                         "attention (needs an operator), unfinished, running, compensating, completed, compensated or abandoned.")
         private String state = "";
@@ -60,7 +60,7 @@ final class SagaCommand {
         private final RowLimit limit = new RowLimit();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             Map<String, String> filters = Map.of(
                     "state",
                     state.toLowerCase(Locale.ROOT),
@@ -80,7 +80,7 @@ final class SagaCommand {
         private String id = "";
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer().show(AdminDatabase.sagas(call), id);
         }
     }
@@ -88,7 +88,7 @@ final class SagaCommand {
     @Command(name = "versions", description = "Count the open sagas of each name and version.")
     static final class Versions implements Subcommand {
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer().list(AdminDatabase.sagas(call).versions(), Map.of(), new RowLimit());
         }
     }
@@ -118,17 +118,17 @@ final class SagaCommand {
         private boolean checked;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why. The saga keeps it with your name.")
-        private String reason = Retries.NO_REASON;
+        private String reason = BulkAction.NO_REASON;
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             if (ids.isEmpty() == (name.isEmpty() && participant.isEmpty())) {
                 throw new IllegalArgumentException("Give either ids, or --name or --participant");
             }
-            if (checked && (ids.size() != 1 || reason.equals(Retries.NO_REASON))) {
+            if (checked && (ids.size() != 1 || reason.equals(BulkAction.NO_REASON))) {
                 throw new IllegalArgumentException("--checked needs exactly one id, and --reason");
             }
-            Retries retries = new Retries(
+            BulkAction retries = new BulkAction(
                     call, AdminDatabase.sagas(call), checked ? SagaSection.RETRY_CHECKED : SagaSection.RETRY, reason);
             return ids.isEmpty() ? retries.ofAll(Map.of("name", name, "participant", participant)) : retries.of(ids);
         }
@@ -152,13 +152,15 @@ final class SagaCommand {
                 description = "Refuse unless the saga still has this revision, which saga show prints.")
         private String revision = "";
 
-        int run(Invocation call, String action) throws InterruptedException {
+        int run(CommandContext call, String action) throws InterruptedException {
             return run(call, action, Optional.empty());
         }
 
-        int run(Invocation call, String action, Optional<Payload> result) throws InterruptedException {
+        int run(CommandContext call, String action, Optional<Payload> result) throws InterruptedException {
             return call.printer()
-                    .act(AdminDatabase.sagas(call), new Order(action, id, revision, call.operator(), reason, result));
+                    .act(
+                            AdminDatabase.sagas(call),
+                            new ActionRequest(action, id, revision, call.operator(), reason, result));
         }
     }
 
@@ -173,8 +175,8 @@ final class SagaCommand {
         private final Change change = new Change();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
-            return change.run(call, Settling.STOP);
+        public int run(CommandContext call) throws InterruptedException {
+            return change.run(call, SettleActions.STOP);
         }
     }
 
@@ -189,10 +191,10 @@ final class SagaCommand {
         private final Change change = new Change();
 
         @Mixin
-        private final Settlement settlement = new Settlement();
+        private final SettleOptions settlement = new SettleOptions();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             String action = settlement.action();
             Optional<Payload> result = settlement.result();
             if (change.revision.isEmpty()) {
@@ -214,7 +216,7 @@ final class SagaCommand {
         private final Change change = new Change();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return change.run(call, SagaSection.CANCEL);
         }
     }
@@ -230,7 +232,7 @@ final class SagaCommand {
         private final Change change = new Change();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return change.run(call, SagaSection.ABANDON);
         }
     }

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.ctl.schema.Scripts;
+import io.coordkit.ctl.schema.SchemaScripts;
 import io.coordkit.sql.DatabaseKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,18 +37,18 @@ final class SchemaCommand implements Subcommand {
     private DatabaseKind kind = DatabaseKind.POSTGRESQL;
 
     @Option(names = "--part", paramLabel = "PART", split = ",", description = "Only these parts. Default: all.")
-    private List<Scripts> parts = new ArrayList<>();
+    private List<SchemaScripts> parts = new ArrayList<>();
 
     @Option(names = "--schema", paramLabel = "NAME", description = "Create the tables in this existing schema.")
     private @Nullable String schema;
 
     @Override
-    public int run(Invocation call) {
+    public int run(CommandContext call) {
         if (schema != null && (schema.isBlank() || !Terminal.escape(schema).equals(schema))) {
             throw new IllegalArgumentException("--schema must be a name without control characters");
         }
         List<Map<String, String>> tables = new ArrayList<>();
-        for (Scripts part : Scripts.values()) {
+        for (SchemaScripts part : SchemaScripts.values()) {
             if (parts.isEmpty() || parts.contains(part)) {
                 part.tables()
                         .forEach(table -> tables.add(Map.of(
@@ -57,13 +57,13 @@ final class SchemaCommand implements Subcommand {
                                 "sql", part.text(kind, table, Optional.ofNullable(schema)))));
             }
         }
-        Printer printer = call.printer();
+        SectionPrinter printer = call.printer();
         if (printer.isJson()) {
             printer.table(List.of("part", "table", "sql"), tables);
         } else {
             printer.text(String.join(
                     "\n", tables.stream().map(table -> table.get("sql")).toList()));
         }
-        return Exit.DONE;
+        return ExitCode.DONE;
     }
 }

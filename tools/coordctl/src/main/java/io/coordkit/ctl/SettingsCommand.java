@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.settings.Application;
+import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.internal.StoreUse;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,8 +17,8 @@ import picocli.CommandLine.Command;
         footer = {"", "Compare the stores with the lines 'Store of ...' that the application logs", "at its start."})
 final class SettingsCommand implements Subcommand {
     @Override
-    public int run(Invocation call) {
-        Application application = call.application();
+    public int run(CommandContext call) {
+        ApplicationSettings application = call.application();
         List<StoreUse> stores = new ArrayList<>();
         Optional<ConfigurationException> refusal = Optional.empty();
         try {
@@ -27,7 +27,7 @@ final class SettingsCommand implements Subcommand {
             refusal = Optional.of(e);
         }
         List<Map<String, Object>> settings = application.rows().stream()
-                .map(row -> Listing.ordered(
+                .map(row -> RowPrinter.ordered(
                         List.of("key", "value", "origin"),
                         Map.of("key", row.key(), "value", row.value(), "origin", row.origin())))
                 .toList();
@@ -35,7 +35,7 @@ final class SettingsCommand implements Subcommand {
             throw new ConfigurationException("There are no settings that begin with coordkit. Name the application's"
                     + " file with --config, or the store with --uri");
         }
-        Printer printer = call.printer();
+        SectionPrinter printer = call.printer();
         if (printer.isJson()) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("profiles", application.profiles());
@@ -53,11 +53,11 @@ final class SettingsCommand implements Subcommand {
             stores.forEach(store -> printer.text("Store of " + Terminal.escape(store.toString())));
         }
         refusal.ifPresent(e -> call.message(String.valueOf(e.getMessage())));
-        return refusal.isPresent() ? Exit.CALLED_WRONGLY : Exit.DONE;
+        return refusal.isPresent() ? ExitCode.CALLED_WRONGLY : ExitCode.DONE;
     }
 
     private static Map<String, Object> cells(StoreUse store) {
-        return Listing.ordered(
+        return RowPrinter.ordered(
                 List.of("part", "address", "data"),
                 Map.of("part", store.part(), "address", store.address(), "data", store.data()));
     }

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.logging.Handler;
@@ -117,7 +117,7 @@ public final class StderrLog implements SLF4JServiceProvider {
             // A secret ends with its argument. Otherwise a name such as "password=x" would hide the rest of the line.
             Object[] hidden = Stream.ofNullable(arguments)
                     .flatMap(Arrays::stream)
-                    .map(argument -> argument instanceof String value ? Secrets.hide(value) : argument)
+                    .map(argument -> argument instanceof String value ? SecretMasking.hide(value) : argument)
                     .toArray();
             String text = String.valueOf(MessageFormatter.basicArrayFormat(pattern, hidden));
             print(verbose ? level + " " + name + ": " + text : text, failure);

@@ -6,9 +6,9 @@ package io.coordkit.ctl;
  */
 interface Subcommand {
     /**
-     * Runs the command. If it throws an exception, coordctl prints the message, and {@link Exit} chooses the code.
+     * Runs the command. If it throws an exception, coordctl prints the message, and {@link ExitCode} chooses the code.
      *
-     * @return a code of {@link Exit}
+     * @return a code of {@link ExitCode}
      */
-    int run(Invocation call) throws InterruptedException;
+    int run(CommandContext call) throws InterruptedException;
 }

@@ -3,7 +3,7 @@ package io.coordkit.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -54,7 +54,7 @@ final class Terminal {
         } catch (IOException e) {
             // The next line of data, or the last flush, fails in the same way.
         }
-        err.println("coordctl: " + escape(Secrets.hide(text)));
+        err.println("coordctl: " + escape(SecretMasking.hide(text)));
     }
 
     /** Prints coordctl's own help to stderr. */
@@ -78,7 +78,7 @@ final class Terminal {
     void stackTrace(Throwable failure) {
         StringWriter trace = new StringWriter();
         failure.printStackTrace(new PrintWriter(trace));
-        Secrets.hide(trace.toString()).lines().forEach(line -> err.println(escape(line.replace("\t", "    "))));
+        SecretMasking.hide(trace.toString()).lines().forEach(line -> err.println(escape(line.replace("\t", "    "))));
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Result;
+import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.ActionResult;
 import io.coordkit.console.internal.TransactionSection;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class TxnCommand {
         @Option(
                 names = "--state",
                 paramLabel = "S",
-                completionCandidates = Candidates.TxnStates.class,
+                completionCandidates = CompletionCandidates.TxnStates.class,
                 description = "attention (needs an operator), unfinished, committing, aborting, committed or aborted.")
         private String state = "";
 
@@ -45,7 +45,7 @@ final class TxnCommand {
         private final TxnStores stores = new TxnStores();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             Map<String, String> filters = Map.of(
                     "state",
                     state.toLowerCase(Locale.ROOT),
@@ -66,7 +66,7 @@ final class TxnCommand {
         private final TxnStores stores = new TxnStores();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             return call.printer().show(stores.transactions(call), gid);
         }
     }
@@ -106,7 +106,7 @@ final class TxnCommand {
         private final TxnStores stores = new TxnStores();
 
         @Override
-        public int run(Invocation call) throws InterruptedException {
+        public int run(CommandContext call) throws InterruptedException {
             if (commit == abort) {
                 throw new IllegalArgumentException("Give either --commit or --abort, as the log has decided");
             }
@@ -117,13 +117,13 @@ final class TxnCommand {
                 return call.printer()
                         .result(
                                 gid,
-                                new Result(
-                                        Result.Kind.NOT_FOUND,
-                                        "Transaction '" + Secrets.hide(gid)
+                                new ActionResult(
+                                        ActionResult.Kind.NOT_FOUND,
+                                        "Transaction '" + SecretMasking.hide(gid)
                                                 + "' is not in this log. To abort it before its decision, coordctl must"
                                                 + " see all logs and databases. Use --config, without --log and --uri"));
             }
-            return call.printer().act(transactions, new Order(action, gid, version, call.operator(), reason));
+            return call.printer().act(transactions, new ActionRequest(action, gid, version, call.operator(), reason));
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Result;
-import io.coordkit.console.internal.Row;
+import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import io.coordkit.console.internal.TransactionSection;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
@@ -34,19 +34,19 @@ final class TxnRetryCommand implements Subcommand {
     private @Nullable String participant;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why. It is logged with your name.")
-    private String reason = Retries.NO_REASON;
+    private String reason = BulkAction.NO_REASON;
 
     @Mixin
     private final TxnStores stores = new TxnStores();
 
     @Override
-    public int run(Invocation call) {
+    public int run(CommandContext call) {
         if (gids.isEmpty() == (participant == null)) {
             throw new IllegalArgumentException("Give either gids or --participant");
         }
         TransactionSection section = stores.transactions(call);
         if (participant == null) {
-            List<Order> orders = gids.stream()
+            List<ActionRequest> orders = gids.stream()
                     .distinct()
                     .map(gid -> call.order(TransactionSection.RETRY, gid, reason))
                     .toList();
@@ -55,7 +55,7 @@ final class TxnRetryCommand implements Subcommand {
         int count = waiting(section, participant, List::size).sum();
         call.message("Transactions that need attention and wait for participant '" + participant + "': " + count);
         if (count == 0) {
-            return Exit.DONE;
+            return ExitCode.DONE;
         }
         return worst(waiting(
                 section,
@@ -64,31 +64,32 @@ final class TxnRetryCommand implements Subcommand {
                         call,
                         section,
                         rows.stream()
-                                .map(row -> new Order(
+                                .map(row -> new ActionRequest(
                                         TransactionSection.RETRY, row.key(), row.seen(), call.operator(), reason))
                                 .toList())));
     }
 
     /** Passes each page to the task, and returns its results. */
-    private static IntStream waiting(TransactionSection section, String participant, ToIntFunction<List<Row>> task) {
+    private static IntStream waiting(
+            TransactionSection section, String participant, ToIntFunction<List<SectionRow>> task) {
         Map<String, String> filters = Map.of("state", "attention", "participant", TxnNames.participant(participant));
         IntStream.Builder results = IntStream.builder();
         String after = "";
         do {
-            Page page = section.list(new Query(filters, after, Query.MOST_ROWS));
+            SectionPage page = section.list(new SectionQuery(filters, after, SectionQuery.MOST_ROWS));
             results.add(task.applyAsInt(page.rows()));
             after = page.next();
         } while (!after.isEmpty());
         return results.build();
     }
 
-    private static int retry(Invocation call, TransactionSection section, List<Order> orders) {
-        List<Result> results = section.retry(orders);
+    private static int retry(CommandContext call, TransactionSection section, List<ActionRequest> orders) {
+        List<ActionResult> results = section.retry(orders);
         return worst(IntStream.range(0, orders.size())
                 .map(i -> call.printer().result(orders.get(i).key(), results.get(i))));
     }
 
     private static int worst(IntStream codes) {
-        return codes.max().orElse(Exit.DONE);
+        return codes.max().orElse(ExitCode.DONE);
     }
 }

@@ -4,9 +4,9 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.TransactionSection;
-import io.coordkit.txn.core.internal.OutsideLogs;
+import io.coordkit.txn.core.internal.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
-import io.coordkit.txn.internal.TxnDesk;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.twophase.SettingsTwoPhaseProvider;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,43 +21,45 @@ final class TxnStores {
     @Option(
             names = "--log",
             paramLabel = "tcc|two-phase",
-            completionCandidates = Candidates.Logs.class,
+            completionCandidates = CompletionCandidates.Logs.class,
             description = "Use only this log, if the application has two.")
     private @Nullable String only;
 
     /** Returns the sections for the console; none if the application has no transactions. */
-    static List<Section> sections(Invocation call) {
+    static List<Section> sections(CommandContext call) {
         return TransactionSection.of(configured(call));
     }
 
-    TransactionSection transactions(Invocation call) {
+    TransactionSection transactions(CommandContext call) {
         if (only != null && !PARTS.contains(only)) {
             throw new IllegalArgumentException("--log must be tcc or two-phase, was '" + only + "'");
         }
-        List<TxnDesk> desks = only == null ? configured(call) : List.of(desk(call, only));
-        if (desks.isEmpty()) {
+        List<TxnOperatorView> operatorViews = only == null ? configured(call) : List.of(operatorView(call, only));
+        if (operatorViews.isEmpty()) {
             throw new ConfigurationException("There are no settings that begin with coordkit.tcc or coordkit.two-phase."
                     + " Name the application's file with --config, or the transaction log with --uri");
         }
-        return new TransactionSection(desks);
+        return new TransactionSection(operatorViews);
     }
 
     /** Whether {@link #transactions} has all logs and databases of the application. One address cannot tell. */
-    boolean seesAll(Invocation call) {
+    boolean seesAll(CommandContext call) {
         return only == null && call.application().uri().isEmpty();
     }
 
-    private static List<TxnDesk> configured(Invocation call) {
+    private static List<TxnOperatorView> configured(CommandContext call) {
         return PARTS.stream()
                 .filter(call.application()::has)
-                .map(part -> desk(call, part))
+                .map(part -> operatorView(call, part))
                 .toList();
     }
 
-    static TxnDesk desk(Invocation call, String part) {
+    static TxnOperatorView operatorView(CommandContext call, String part) {
         Settings settings = call.application().require(part);
-        LogAccess log = call.closeLater(OutsideLogs.open(settings));
-        TxnDesk desk = new TxnDesk(log, List.of(), null);
-        return part.equals(TWO_PHASE) ? desk.with(new SettingsTwoPhaseProvider().access(settings, log)) : desk;
+        LogAccess log = call.closeLater(DetachedLogs.open(settings));
+        TxnOperatorView operatorView = new TxnOperatorView(log, List.of(), null);
+        return part.equals(TWO_PHASE)
+                ? operatorView.with(new SettingsTwoPhaseProvider().access(settings, log))
+                : operatorView;
     }
 }

@@ -59,7 +59,7 @@ class ArchiveIT {
         };
         try (CtlProcess run =
                 start(uri, "lock", "run", "archive", "--wait=1m", "--", "printenv", "COORDKIT_LOCK_TOKEN")) {
-            assertThat(run.awaitEnd().expect(Exit.DONE).out()).matches("\\d+\n");
+            assertThat(run.awaitEnd().expect(ExitCode.DONE).out()).matches("\\d+\n");
         }
     }
 
@@ -76,7 +76,7 @@ class ArchiveIT {
                 "DB-HOST", "two\nlines");
         List<String> launcher = List.of("sh", folder.resolve("link").toString());
         try (CtlProcess run = CtlProcess.start(launcher, folder, variables, "lock", "run", "variables", "--", "env")) {
-            String seen = "\n" + run.awaitEnd().expect(Exit.DONE).out();
+            String seen = "\n" + run.awaitEnd().expect(ExitCode.DONE).out();
 
             variables.forEach((name, value) -> assertThat(seen).contains("\n" + name + "=" + value + "\n"));
             assertThat(seen).doesNotContain("COORDCTL_LOST");
@@ -92,7 +92,7 @@ class ArchiveIT {
                 + Servers.shared().mariaDb().createDatabase("ctl_driver");
         try (CtlProcess list = start(log, "txn", "ls", stock);
                 CtlProcess inDoubt = start(log, "in-doubt", stock)) {
-            list.awaitEnd().expect(Exit.DONE);
+            list.awaitEnd().expect(ExitCode.DONE);
             assertThat(inDoubt.awaitEnd().err()).contains("coordctl/lib");
         }
     }
@@ -117,7 +117,7 @@ class ArchiveIT {
     @Test
     void schema_findsTheScriptsOfSagasAndMessages() throws IOException {
         try (CtlProcess schema = start("", "schema", "--part", "sagas,outbox")) {
-            assertThat(schema.awaitEnd().expect(Exit.DONE).out()).contains("coordkit_saga_guard", "coordkit_inbox");
+            assertThat(schema.awaitEnd().expect(ExitCode.DONE).out()).contains("coordkit_saga_guard", "coordkit_inbox");
         }
     }
 

@@ -124,12 +124,12 @@ abstract class BranchCases {
                 .findFirst()
                 .orElseThrow();
         return ctl(line.replaceFirst(".*coordctl ", "").replace("RESULT", "authorisation-1"))
-                .expect(Exit.DONE);
+                .expect(ExitCode.DONE);
     }
 
     Ctl listed() {
         assertThat(values(ctl(kind + " ls --state attention -o json"), "id")).containsExactly("order/1");
-        return ctl(kind + " show order/1").expect(Exit.DONE);
+        return ctl(kind + " show order/1").expect(ExitCode.DONE);
     }
 
     /** Stops the listed call, and returns the advice that follows. */
@@ -164,7 +164,7 @@ abstract class BranchCases {
 
     void assertEnded(Coordkit kit, Operation failing) {
         TxnShop.awaitState(kit.tcc(), "order", failing == CONFIRM ? TxnState.COMMITTED : TxnState.ABORTED);
-        assertThat(ctl(kind + " ls").expect(Exit.DONE).out()).isEmpty();
+        assertThat(ctl(kind + " ls").expect(ExitCode.DONE).out()).isEmpty();
         assertData(failing == CONFIRM ? 1 : 0);
     }
 

@@ -29,7 +29,7 @@ class CoordctlTest {
             lock run x --uri odd://u:s3cret@host -- true | odd
             """)
     void wrongCall_saysWhatToDo_withoutSecretsOrStackTraces(String arguments, String expected) {
-        Ctl run = Ctl.run(arguments.split(" ", -1)).expect(Exit.CALLED_WRONGLY);
+        Ctl run = Ctl.run(arguments.split(" ", -1)).expect(ExitCode.CALLED_WRONGLY);
 
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains(expected).doesNotContain("s3cret", " at io.coordkit");
@@ -39,7 +39,7 @@ class CoordctlTest {
     void storeThatDoesNotAnswer_hasItsExitCode() {
         String uri = "jdbc:postgresql://127.0.0.1:" + FreePort.find() + "/x?password=s3cret";
 
-        Ctl run = Ctl.run("-v", "lock", "run", "x", "--uri", uri, "--", "true").expect(Exit.UNREACHABLE);
+        Ctl run = Ctl.run("-v", "lock", "run", "x", "--uri", uri, "--", "true").expect(ExitCode.UNREACHABLE);
 
         assertThat(run.err()).contains(" at io.coordkit").doesNotContain("s3cret");
     }
@@ -49,7 +49,7 @@ class CoordctlTest {
     void wrongPasswordForRedis_isAWrongSetting(String arguments) {
         String uri = "redis://nobody:s3cret@" + Servers.shared().redis().address();
 
-        Ctl run = Ctl.run(Map.of("COORDCTL_URI", uri), arguments.split(" ", -1)).expect(Exit.CALLED_WRONGLY);
+        Ctl run = Ctl.run(Map.of("COORDCTL_URI", uri), arguments.split(" ", -1)).expect(ExitCode.CALLED_WRONGLY);
 
         assertThat(run.err()).contains("WRONGPASS").doesNotContain("s3cret");
     }

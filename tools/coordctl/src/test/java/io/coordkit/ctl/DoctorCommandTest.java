@@ -37,7 +37,7 @@ class DoctorCommandTest {
                             directory.toUri().toString()),
                     "--timeout=1s");
 
-            run.exits(Exit.UNREACHABLE).hides("s3cretWord").has("warning", "name", "coordkit.tcc.name");
+            run.exits(ExitCode.UNREACHABLE).hides("s3cretWord").has("warning", "name", "coordkit.tcc.name");
             for (String scheme : new String[] {"redis", "zk", "etcd", "jdbc:postgresql", "jdbc:mysql"}) {
                 run.has("problem", "connection", "\"store\":\"" + scheme + "://" + address);
             }
@@ -68,7 +68,7 @@ class DoctorCommandTest {
                         log,
                         "coordkit.two-phase.name",
                         "a"))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .hides("s3cretWord")
                 .has("problem", "values", "no known scheme")
                 .has("problem", "values", "coordkit.ids.a.store must be set")
@@ -82,17 +82,17 @@ class DoctorCommandTest {
     void table_hasEachRemedyBelowItsFinding_andWarningsFailOnlyIfStrict() {
         Map<String, String> settings = Map.of("coordkit.locks.uri", "memory:shop");
 
-        Ctl run = Ctl.with(settings, "doctor", "--timeout=60s").expect(Exit.DONE);
+        Ctl run = Ctl.with(settings, "doctor", "--timeout=60s").expect(ExitCode.DONE);
 
         assertThat(run.out())
                 .containsPattern(
                         "== memory:shop\nLEVEL +PARTS +CHECK +FINDING\nwarning +locks +durability +Locks in memory.*\n +-> Use a server");
         assertThat(run.err()).contains("problem: 0, warning: 1");
-        DoctorRun.of(settings, "--strict").exits(Exit.FAILED);
+        DoctorRun.of(settings, "--strict").exits(ExitCode.FAILED);
     }
 
     @Test
     void withoutSettings_isCalledWrongly() {
-        assertThat(Ctl.run("doctor").expect(Exit.CALLED_WRONGLY).err()).contains("--config");
+        assertThat(Ctl.run("doctor").expect(ExitCode.CALLED_WRONGLY).err()).contains("--config");
     }
 }

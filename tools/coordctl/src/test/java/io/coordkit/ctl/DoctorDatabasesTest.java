@@ -49,7 +49,7 @@ class DoctorDatabasesTest {
             Map<String, String> settings = allParts(database, database.url());
 
             DoctorRun.of(settings, "--strict")
-                    .exits(Exit.DONE)
+                    .exits(ExitCode.DONE)
                     .has("ok", "durability", "[\"locks\",\"ids.order\",\"two-phase\",\"two-phase.databases.orders\"]");
         }
     }
@@ -60,7 +60,7 @@ class DoctorDatabasesTest {
             ScratchDatabase database = ScratchDatabase.on(server).withTables();
 
             DoctorRun.of(allParts(database, database.url()))
-                    .exits(Exit.FAILED)
+                    .exits(ExitCode.FAILED)
                     .has("warning", "durability", "\"remedy\":\"Run ALTER SYSTEM SET fsync = on")
                     .has("warning", "idle_in_transaction_session_timeout")
                     .has("problem", "two-phase commit", "\"remedy\":\"Set max_prepared_transactions");
@@ -77,7 +77,7 @@ class DoctorDatabasesTest {
                         "CREATE TABLE public.coordkit_lock (n INT)");
 
         DoctorRun.ofLocks(database.url())
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "durability", "synchronous_commit is off", "\"remedy\":\"Switch it on")
                 .has("problem", "primary")
                 .has("warning", "coordkit_lock", "but public has such a table");
@@ -97,10 +97,10 @@ class DoctorDatabasesTest {
         ScratchDatabase database = ScratchDatabase.on(server);
 
         DoctorRun.of(allParts(database, database.adminUrl()))
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("warning", "coordkit_txn_log", "The first start creates it");
         DoctorRun.of(allParts(database, database.url()))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has(
                         "problem",
                         "coordkit_lock",
@@ -126,7 +126,7 @@ class DoctorDatabasesTest {
         settings.put("coordkit.two-phase.databases.orders.max-connections", "1000");
 
         DoctorRun.of(settings)
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("warning", "coordkit_lock", "GRANT DELETE")
                 .has("problem", "coordkit_xa_resource", "cannot be written to")
                 .has("problem", "id_generator", "GRANT UPDATE")
@@ -151,7 +151,7 @@ class DoctorDatabasesTest {
                 "coordkit.participants.retention", "P1D"));
 
         DoctorRun.of(settings)
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "pool", "[\"locks\"]", "maximum-pool-size")
                 .has("warning", "pool", "tcc")
                 .has("warning", "timeouts", "Without socketTimeout")
@@ -164,7 +164,7 @@ class DoctorDatabasesTest {
         settings.put("spring.datasource.hikari.maximum-pool-size", "7");
         settings.put("coordkit.participants.retention", "P8D");
         DoctorRun.of(settings)
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("ok", "pool")
                 .has("ok", "lock wait")
                 .has("ok", "retention");
@@ -181,7 +181,7 @@ class DoctorDatabasesTest {
             statement.execute("LOCK TABLE " + database.name() + ".coordkit_txn_coordinator");
 
             DoctorRun.of(Map.of("coordkit.tcc.log", database.url()), "--timeout=10s")
-                    .exits(Exit.DONE)
+                    .exits(ExitCode.DONE)
                     .has("unchecked", "coordkit_txn_coordinator")
                     .has("ok", "coordkit_txn_log");
         }
@@ -196,7 +196,7 @@ class DoctorDatabasesTest {
                         "CREATE TABLE @.notes (n INT) ENGINE = MyISAM");
 
         DoctorRun.of(allParts(database, database.url()))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("warning", "durability", "\"remedy\":\"Run SET GLOBAL innodb_flush_log_at_trx_commit = 1")
                 .has("warning", "wait_timeout")
                 .has("problem", "primary")
@@ -206,19 +206,19 @@ class DoctorDatabasesTest {
                 "SET GLOBAL innodb_flush_log_at_trx_commit = 1, read_only = 0, wait_timeout = 300",
                 "DROP TABLE @.notes");
         DoctorRun.of(allParts(database, database.url()), "--strict")
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("ok", "max_allowed_packet");
         // The archive has only this driver. Two-phase commit needs the other one.
         Map<String, String> withMariaDb = allParts(database, database.url().replace("jdbc:mysql:", "jdbc:mariadb:"));
-        DoctorRun.of(withMariaDb).exits(Exit.FAILED).has("problem", "start", "jdbc:mysql:");
+        DoctorRun.of(withMariaDb).exits(ExitCode.FAILED).has("problem", "start", "jdbc:mysql:");
         withMariaDb.put("coordkit.two-phase.databases.orders.jdbc-url", database.url());
-        DoctorRun.of(withMariaDb, "--strict").exits(Exit.DONE);
+        DoctorRun.of(withMariaDb, "--strict").exits(ExitCode.DONE);
         DoctorRun.of(allParts(database, database.url() + "&autoReconnect=true"))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "address", "two-phase.databases.orders")
                 .has("warning", "address", "locks");
         DoctorRun.ofLocks(database.url().replace(ScratchDatabase.PASSWORD, "wr0ngSecret"))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "connection", "Correct user and password")
                 .hides("wr0ngSecret");
     }
@@ -227,12 +227,12 @@ class DoctorDatabasesTest {
     void h2_isNotCreated_andNeedsDurableCommits(@TempDir Path directory) throws SQLException {
         String url = "jdbc:h2:" + directory.resolve("shop");
 
-        DoctorRun.ofLocks(url).exits(Exit.DONE).has("unchecked", "connection", "does not exist");
+        DoctorRun.ofLocks(url).exits(ExitCode.DONE).has("unchecked", "connection", "does not exist");
         assertThat(directory).isEmptyDirectory();
 
         DriverManager.getConnection(url).close();
         DoctorRun.ofLocks(url + ";INIT=CREATE TABLE coordkit_lock (n INT)")
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "durability", "\"remedy\":\"add ;WRITE_DELAY=0")
                 .has("warning", "coordkit_lock", "does not exist")
                 .has("warning", "version", "tests and demos");

@@ -29,7 +29,7 @@ class DoctorQuorumsTest {
         try (Client client =
                 Client.builder().endpoints("http://" + etcd.address()).build()) {
             DoctorRun.of(Map.of("coordkit.locks.uri", "etcd://" + etcd.address(), "coordkit.locks.ttl", "PT1S"))
-                    .exits(Exit.DONE)
+                    .exits(ExitCode.DONE)
                     .hasNo("unchecked")
                     .has("ok", "rights")
                     .has("warning", "members")
@@ -52,14 +52,14 @@ class DoctorQuorumsTest {
         String uri = "etcd://shop:s3cretWord@" + etcd.address();
 
         DoctorRun.ofLocks(uri)
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "rights", "readwrite on the prefix ck/")
                 .hides("s3cretWord");
         DoctorRun.of(Map.of("coordkit.locks.uri", uri, "coordkit.key-prefix", "shop"))
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("ok", "rights");
         DoctorRun.ofLocks(uri.replace("s3cretWord", "wr0ngSecret"))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "connection", "Correct the user")
                 .hides("wr0ngSecret");
     }
@@ -71,7 +71,9 @@ class DoctorQuorumsTest {
     @Test
     void etcdWithTinyTransactions_isAProblem() {
         try (EtcdServer etcd = EtcdServer.start("--max-txn-ops=4")) {
-            DoctorRun.ofLocks("etcd://" + etcd.address()).exits(Exit.FAILED).has("problem", "rights", "--max-txn-ops");
+            DoctorRun.ofLocks("etcd://" + etcd.address())
+                    .exits(ExitCode.FAILED)
+                    .has("problem", "rights", "--max-txn-ops");
         }
     }
 
@@ -81,14 +83,16 @@ class DoctorQuorumsTest {
         List<EtcdServer> members = EtcdServer.startCluster(3);
         try {
             String uri = "etcd://" + members.stream().map(EtcdServer::address).collect(Collectors.joining(","));
-            DoctorRun.ofLocks(uri).exits(Exit.DONE).has("ok", "members");
+            DoctorRun.ofLocks(uri).exits(ExitCode.DONE).has("ok", "members");
 
             EtcdServer follower = members.stream()
                     .filter(member -> !member.isLeader())
                     .findFirst()
                     .orElseThrow();
             follower.kill9();
-            DoctorRun.ofLocks(uri).exits(Exit.UNREACHABLE).has("problem", "connection", "Member " + follower.address());
+            DoctorRun.ofLocks(uri)
+                    .exits(ExitCode.UNREACHABLE)
+                    .has("problem", "connection", "Member " + follower.address());
         } finally {
             members.forEach(EtcdServer::close);
         }
@@ -100,7 +104,7 @@ class DoctorQuorumsTest {
         String uri = "zk://shop:s3cretWord@" + server.address() + chroot;
 
         DoctorRun.ofLocks(uri)
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("ok", "rights", chroot + "/coordkit")
                 .has("ok", "session timeout")
                 .has("warning", "server", "ensemble")
@@ -115,10 +119,10 @@ class DoctorQuorumsTest {
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(Map.of("coordkit.locks.uri", uri)))) {
             kit.locks().mutex("a").acquire(Duration.ofMinutes(1)).close();
         }
-        DoctorRun.ofLocks(uri).exits(Exit.DONE).has("ok", "rights");
+        DoctorRun.ofLocks(uri).exits(ExitCode.DONE).has("ok", "rights");
         DoctorRun.of(Map.of(
                         "coordkit.locks.uri", uri.replace("s3cretWord", "wr0ngSecret"), "coordkit.locks.ttl", "P1D"))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "rights")
                 .has("problem", "session timeout", "maxSessionTimeout");
     }
@@ -130,8 +134,8 @@ class DoctorQuorumsTest {
         try {
             String uri = "zk://" + ZooKeeperServer.addresses(servers);
             DoctorRun.of(Map.of("coordkit.locks.uri", uri, "coordkit.locks.ttl", "PT31S"), "--strict")
-                    .exits(Exit.DONE);
-            DoctorRun.ofLocks(uri).exits(Exit.DONE).has("warning", "server", "needs 10000 ms");
+                    .exits(ExitCode.DONE);
+            DoctorRun.ofLocks(uri).exits(ExitCode.DONE).has("warning", "server", "needs 10000 ms");
         } finally {
             servers.forEach(ZooKeeperServer::close);
         }

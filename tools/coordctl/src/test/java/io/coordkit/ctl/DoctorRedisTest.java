@@ -22,7 +22,7 @@ class DoctorRedisTest {
     void goodServer_hasNothingToCorrect_andStaysEmpty() {
         try (RedisServer redis = RedisServer.startDurable()) {
             DoctorRun.of(withRights(redis, RIGHTS), "--strict")
-                    .exits(Exit.DONE)
+                    .exits(ExitCode.DONE)
                     .has("ok", "eviction")
                     .hides("s3cretWord");
 
@@ -48,29 +48,31 @@ class DoctorRedisTest {
                         "snowflake",
                         "coordkit.ids.b.worker-store",
                         redis.uri()))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "eviction", "[\"locks\"]", "\"remedy\":\"Set the policy to noeviction")
                 .has("problem", "eviction", "ids.a", "issued twice")
                 .has("warning", "eviction", "ids.b")
                 .has("unchecked", "connection", "ids.a.floor")
                 .has("warning", "appendonly");
         DoctorRun.of(Map.of("coordkit.locks.uri", redis.uri(), "coordkit.locks.eviction-allowed", "true"))
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("warning", "eviction");
     }
 
     @Test
     void restrictedUser_getsTheMissingRights(RedisServer redis) {
         DoctorRun.of(withRights(redis, RIGHTS.replace("&shop:*", "") + " -info"))
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("warning", "rights", "&shop:ck:*")
                 .has("unchecked", "server", "+info");
-        DoctorRun.of(withRights(redis, RIGHTS + " -@write")).exits(Exit.FAILED).has("problem", "rights", "+@write");
+        DoctorRun.of(withRights(redis, RIGHTS + " -@write"))
+                .exits(ExitCode.FAILED)
+                .has("problem", "rights", "+@write");
         DoctorRun.of(withRights(redis, RIGHTS.replace("~shop", "~other")))
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "rights", "~shop:ck:*");
         DoctorRun.ofLocks("redis://shop:wr0ngSecret@" + redis.address())
-                .exits(Exit.FAILED)
+                .exits(ExitCode.FAILED)
                 .has("problem", "connection", "Correct the user")
                 .hides("wr0ngSecret");
     }
@@ -88,7 +90,7 @@ class DoctorRedisTest {
             String two =
                     "redlock://" + others.stream().map(RedisServer::address).collect(Collectors.joining(","));
             DoctorRun good =
-                    DoctorRun.ofLocks(two + "," + first.address(), "--strict").exits(Exit.DONE);
+                    DoctorRun.ofLocks(two + "," + first.address(), "--strict").exits(ExitCode.DONE);
             assertThat(good.findings("ok", "node")).hasSize(3);
             assertThat(first.info("rdb_changes_since_last_save")).isEqualTo("0");
 
@@ -98,7 +100,7 @@ class DoctorRedisTest {
             others.get(1).kill9();
             DoctorRun.ofLocks(two + "," + first.address() + ",localhost:"
                             + others.get(0).port())
-                    .exits(Exit.FAILED)
+                    .exits(ExitCode.FAILED)
                     .has("problem", "nodes", "odd number")
                     .has("problem", "max-ttl", "5000 ms")
                     .has("problem", "node", "may evict votes")
@@ -124,7 +126,7 @@ class DoctorRedisTest {
         String coverage = "cluster-require-full-coverage";
         redis.servers().forEach(server -> server.command("CONFIG", "SET", coverage, "no"));
         assertThat(DoctorRun.ofLocks(redis.uri())
-                        .exits(Exit.DONE)
+                        .exits(ExitCode.DONE)
                         .has("ok", coverage)
                         .findings("warning", coverage))
                 .isEmpty();

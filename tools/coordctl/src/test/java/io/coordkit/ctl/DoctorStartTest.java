@@ -61,7 +61,7 @@ class DoctorStartTest {
         Coordkit.open(CoordkitConfig.fromMap(Map.of("coordkit.locks.uri", database)))
                 .close(); // creates it
 
-        DoctorRun.of(settings).exits(Exit.FAILED).has("problem", "start", word);
+        DoctorRun.of(settings).exits(ExitCode.FAILED).has("problem", "start", word);
 
         assertThatThrownBy(() -> Coordkit.open(CoordkitConfig.fromMap(settings)))
                 .isInstanceOf(ConfigurationException.class)

@@ -6,8 +6,8 @@ import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Row;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import io.coordkit.ctl.TestStore.Kind;
 import io.coordkit.id.IdText;
 import io.coordkit.id.RangeAllocator;
@@ -48,16 +48,16 @@ class IdCommandsTest {
 
     private static String json(Map<String, String> settings, String command) {
         return LockCommandsTest.read(settings, "id", command, "-o", "json")
-                .expect(Exit.DONE)
+                .expect(ExitCode.DONE)
                 .out();
     }
 
-    private static Row live(Coordkit kit, String section) throws InterruptedException {
-        return io.coordkit.console.internal.Sections.of(LiveParts.of(kit)).stream()
+    private static SectionRow live(Coordkit kit, String section) throws InterruptedException {
+        return io.coordkit.console.internal.LiveSections.of(LiveParts.of(kit)).stream()
                 .filter(each -> each.name().equals(section))
                 .findFirst()
                 .orElseThrow()
-                .list(new Query(Map.of(), "", 10))
+                .list(new SectionQuery(Map.of(), "", 10))
                 .rows()
                 .get(0);
     }
@@ -161,7 +161,7 @@ class IdCommandsTest {
                     IdText.base62().withCheckDigit().encode(id),
                     IdText.crockford32().withCheckDigit().encode(id))) {
                 assertThat(Ctl.with(settings, "id", "decode", text, "-o", "json")
-                                .expect(Exit.DONE)
+                                .expect(ExitCode.DONE)
                                 .out())
                         .contains(
                                 "\"" + id + "\"", ids.inspect(id).time().toString(), "\"datacenter\":1,\"machine\":5");
@@ -172,7 +172,7 @@ class IdCommandsTest {
         assertThat(Ctl.run("id", "decode", "4096", "--layout", "javascript").out())
                 .contains("2024-01-01T00:00:00.001Z");
         for (String wrong : List.of("", "9223372036854775808", "ord_abc", "zzzzzzzzzzz")) {
-            Ctl.run("id", "decode", wrong).expect(Exit.CALLED_WRONGLY);
+            Ctl.run("id", "decode", wrong).expect(ExitCode.CALLED_WRONGLY);
         }
     }
 }

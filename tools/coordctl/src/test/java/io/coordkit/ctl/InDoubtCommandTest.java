@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Query;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
+import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
@@ -59,23 +59,23 @@ class InDoubtCommandTest {
         try (Coordkit kit = shop.set("two-phase.scan-every", "PT1H").start()) {
             FutureTask<Outcome<String>> run = prepare(kit);
             try {
-                await("the prepared branch", () -> !ours(Exit.DONE).out().isEmpty());
-                Ctl undecided = ours(Exit.DONE);
+                await("the prepared branch", () -> !ours(ExitCode.DONE).out().isEmpty());
+                Ctl undecided = ours(ExitCode.DONE);
                 assertThat(values(undecided, "database")).containsExactly("orders");
                 assertThat(values(undecided, "log says")).containsExactly("undecided");
 
                 commitInLog(values(undecided, "branch").get(0));
-                assertThat(values(ours(Exit.DONE), "log says")).containsExactly("commit");
+                assertThat(values(ours(ExitCode.DONE), "log says")).containsExactly("commit");
                 commitInLog("of-another-run");
-                assertThat(values(ours(Exit.DONE), "log says")).containsExactly("roll back");
+                assertThat(values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
                 execute(log, "DELETE FROM coordkit_txn_log WHERE gid = '" + gid + "'");
-                shop.ctl("txn", "force", gid, "--abort", "--reason=x").expect(Exit.DONE);
-                assertThat(values(ours(Exit.DONE), "log says")).containsExactly("roll back");
+                shop.ctl("txn", "force", gid, "--abort", "--reason=x").expect(ExitCode.DONE);
+                assertThat(values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
 
                 String otherLog = Store.H2.create();
                 new TxnShop().with("tcc", otherLog).start().close();
                 shop.with("two-phase", otherLog).set("two-phase.databases.lost.jdbc-url", "jdbc:h2:" + empty + "/x");
-                Ctl foreign = ours(Exit.CALLED_WRONGLY);
+                Ctl foreign = ours(ExitCode.CALLED_WRONGLY);
                 assertThat(values(foreign, "log says")).containsExactly("not its log");
                 assertThat(foreign.err()).contains("Database 'lost'");
             } finally {
@@ -89,16 +89,16 @@ class InDoubtCommandTest {
     void liveSection_showsWhatTheScansHaveFound() throws Exception {
         database("orders", Store.H2.create());
         try (Coordkit kit = shop.set("two-phase.scan-every", "PT0.1S").start()) {
-            Section section = Sections.of(LiveParts.of(kit)).get(1);
+            Section section = LiveSections.of(LiveParts.of(kit)).get(1);
             FutureTask<Outcome<String>> run = prepare(kit);
             await("a scan", () -> !kit.twoPhase().inDoubt().isEmpty());
-            assertThat(section.list(new Query(Map.of(), "", 9)).rows())
+            assertThat(section.list(new SectionQuery(Map.of(), "", 9)).rows())
                     .singleElement()
                     .satisfies(row -> {
                         assertThat(row.cells()).containsEntry("gid", gid).containsEntry("log says", "undecided");
                         assertThat(section.show(row.key())).isPresent();
                     });
-            assertThat(section.trouble().groups()).isEmpty();
+            assertThat(section.attention().groups()).isEmpty();
             shop.vote.complete(new BranchReply.Done());
             assertThat(run.get()).isInstanceOf(Outcome.Committed.class);
         }
@@ -134,18 +134,19 @@ class InDoubtCommandTest {
         database("orders", orders);
         try (Coordkit kit = shop.set("two-phase.one-phase", "true").start()) {
             assertThat(alone(kit, "first", 1, () -> {})).isInstanceOf(Outcome.Committed.class);
-            assertThat(shop.ctl("txn", "show", "first").expect(Exit.DONE).out()).contains("its database alone");
+            assertThat(shop.ctl("txn", "show", "first").expect(ExitCode.DONE).out())
+                    .contains("its database alone");
             assertThat(shop.ctl("txn", "force", "first", "--abort", "--reason=x")
-                            .expect(Exit.FAILED)
+                            .expect(ExitCode.FAILED)
                             .err())
                     .contains("committed by its only database");
 
             Runnable abort = () ->
-                    shop.ctl("txn", "force", "second", "--abort", "--reason=x").expect(Exit.DONE);
+                    shop.ctl("txn", "force", "second", "--abort", "--reason=x").expect(ExitCode.DONE);
             assertThat(alone(kit, "second", 2, abort)).isInstanceOf(Outcome.Aborted.class);
 
             // Only a row in the database stops a commit whose coordinator has already read the log.
-            shop.ctl("txn", "force", "third", "--abort", "--reason=x").expect(Exit.DONE);
+            shop.ctl("txn", "force", "third", "--abort", "--reason=x").expect(ExitCode.DONE);
             try (Connection connection = DriverManager.getConnection(orders);
                     Statement statement = connection.createStatement();
                     ResultSet rows = statement.executeQuery(

@@ -99,12 +99,12 @@ class InDoubtEndCommandTest {
     /** Other tests may have prepared branches on the same server. */
     private List<String> inDoubt(String start, String field) {
         String ours = shop.ctl("in-doubt", "-o", "json")
-                .expect(Exit.DONE)
+                .expect(ExitCode.DONE)
                 .out()
                 .lines()
                 .filter(line -> line.contains(start))
                 .collect(Collectors.joining());
-        return values(new Ctl(Exit.DONE, ours, ""), field);
+        return values(new Ctl(ExitCode.DONE, ours, ""), field);
     }
 
     private Ctl end(String id, String... options) {
@@ -114,7 +114,7 @@ class InDoubtEndCommandTest {
     }
 
     private void assertRefused(String why, String id, String... options) {
-        assertThat(end(id, options).expect(Exit.FAILED).err()).contains(why);
+        assertThat(end(id, options).expect(ExitCode.FAILED).err()).contains(why);
         assertThat(inDoubt(id, "gid")).containsExactly(id);
     }
 
@@ -144,8 +144,8 @@ class InDoubtEndCommandTest {
                 await("the branch", () -> !inDoubt(gid, "gid").isEmpty());
                 assertRefused("is undecided, and can commit until", gid);
                 assertRefused("this log, which is not lost", gid, "--log-lost", "--abort");
-                end(gid, "--abort").expect(Exit.CALLED_WRONGLY);
-                end(gid, "--log-lost").expect(Exit.CALLED_WRONGLY);
+                end(gid, "--abort").expect(ExitCode.CALLED_WRONGLY);
+                end(gid, "--log-lost").expect(ExitCode.CALLED_WRONGLY);
 
                 String otherLog = Store.H2.create();
                 new TxnShop().with("tcc", otherLog).start().close();
@@ -189,8 +189,8 @@ class InDoubtEndCommandTest {
         assertRefused("may belong to this log", committed, "--log-lost", "--abort");
         shop.settings.remove("coordkit.two-phase.databases.orders.schema");
         shop.follow(inDoubt(committed, "what to do").get(0));
-        end(committed).expect(Exit.NOT_FOUND);
-        assertThat(end(undecided).expect(Exit.DONE).out()).contains("in database 'orders' is rolled back");
+        end(committed).expect(ExitCode.NOT_FOUND);
+        assertThat(end(undecided).expect(ExitCode.DONE).out()).contains("in database 'orders' is rolled back");
         assertThat(shop.shown(undecided, "state")).isEqualTo("aborted");
         assertThat(shop.shown("coordkit:ended:" + undecided, "reason")).contains("the row is needed");
 
@@ -208,7 +208,7 @@ class InDoubtEndCommandTest {
                         .formatted(chosen, dropped));
         assertRefused("was decided otherwise by an operator", dropped, "--log-lost", "--abort");
         execute(newLog, "DELETE FROM coordkit_txn_log WHERE gid = 'coordkit:lost:" + dropped + "'");
-        end(dropped, "--log-lost", "--abort").expect(Exit.DONE);
+        end(dropped, "--log-lost", "--abort").expect(ExitCode.DONE);
 
         assertThat(shop.shown("coordkit:lost:" + dropped, "reason")).contains("is aborted by", "the row is needed");
         assertThat(inDoubt(gid, "gid")).isEmpty();

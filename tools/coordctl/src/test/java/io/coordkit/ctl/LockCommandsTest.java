@@ -7,10 +7,10 @@ import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.LockSection;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import io.coordkit.ctl.TestStore.Kind;
 import io.coordkit.lock.Hold;
 import io.coordkit.testkit.Patiently;
@@ -80,7 +80,7 @@ class LockCommandsTest {
     /** A slow machine may miss the short limits for connecting. */
     private static Ctl untilConnected(Supplier<Ctl> command) {
         Ctl run = command.get();
-        for (int repeats = 0; repeats < 5 && run.code() == Exit.UNREACHABLE; repeats++) {
+        for (int repeats = 0; repeats < 5 && run.code() == ExitCode.UNREACHABLE; repeats++) {
             run = command.get();
         }
         return run;
@@ -94,9 +94,9 @@ class LockCommandsTest {
         String empty = store.contents().call();
         Ctl first = read(operator, "lock", "ls");
         if (store.uri().startsWith("jdbc")) {
-            assertThat(first.expect(Exit.CALLED_WRONGLY).err()).contains("coordkit_lock does not exist");
+            assertThat(first.expect(ExitCode.CALLED_WRONGLY).err()).contains("coordkit_lock does not exist");
         } else {
-            assertThat(first.expect(Exit.DONE).out()).isEmpty();
+            assertThat(first.expect(ExitCode.DONE).out()).isEmpty();
         }
         assertThat(store.contents().call()).isEqualTo(empty);
 
@@ -108,7 +108,7 @@ class LockCommandsTest {
             String before = store.contents().call();
             String token = Long.toString(hold.token());
 
-            assertThat(read(reader, "lock", "ls", "sku:").expect(Exit.DONE).out())
+            assertThat(read(reader, "lock", "ls", "sku:").expect(ExitCode.DONE).out())
                     .contains(
                             "sku:1",
                             token,
@@ -116,18 +116,18 @@ class LockCommandsTest {
                             "." + ProcessHandle.current().pid() + ".")
                     .hasLineCount(3);
             assertThat(read(reader, "lock", "show", "sku:1", "-o", "json")
-                            .expect(Exit.DONE)
+                            .expect(ExitCode.DONE)
                             .out())
                     .contains("\"token\":\"" + token + "\"", "\"left\":\"PT");
             assertThat(store.contents().call()).isEqualTo(before);
 
             read(operator, "lock", "release", "sku:1", "--reason=x", "--now", "--token=1024")
-                    .expect(Exit.BUSY);
+                    .expect(ExitCode.BUSY);
             read(operator, "lock", "release", "sku:1", "--reason=x", "--token=" + token)
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
             assertThat(kit.locks().admin().inspect("sku:1").orElseThrow().revoked())
                     .isTrue();
-            read(operator, "lock", "release", "sku:1", "--reason=x", "--now").expect(Exit.DONE);
+            read(operator, "lock", "release", "sku:1", "--reason=x", "--now").expect(ExitCode.DONE);
             assertThat(kit.locks().admin().inspect("sku:1")).isEmpty();
         }
     }
@@ -141,7 +141,7 @@ class LockCommandsTest {
 
             Ctl run = read(settings(store, store.reader().call()), "lock", "release", "report", "--reason=x");
 
-            assertThat(run.expect(Exit.CALLED_WRONGLY).err())
+            assertThat(run.expect(ExitCode.CALLED_WRONGLY).err())
                     .contains("may write")
                     .doesNotContain("did not answer");
         }
@@ -163,7 +163,9 @@ class LockCommandsTest {
                     throw new UncheckedIOException(e);
                 }
             });
-            assertThat(run.expect(Exit.DONE).err()).contains("ada: it hangs").doesNotContain(name);
+            assertThat(run.expect(ExitCode.DONE).err())
+                    .contains("ada: it hangs")
+                    .doesNotContain(name);
             assertThat(run.out()).contains("Lock 'reset-password=***' was taken from");
             assertThat(read(settings(store, store.uri()), "lock", "show", name).err())
                     .contains("is not held");
@@ -176,7 +178,7 @@ class LockCommandsTest {
 
         Ctl run = read(settings(store, store.uri()), "lock", "show", "sku:1");
 
-        assertThat(run.expect(Exit.NOT_FOUND).err()).contains("Lock 'sku:1' is not held");
+        assertThat(run.expect(ExitCode.NOT_FOUND).err()).contains("Lock 'sku:1' is not held");
     }
 
     /** Also prints how long the first page and all pages take. */
@@ -204,10 +206,10 @@ class LockCommandsTest {
                 long first = 0;
                 String after = "";
                 do {
-                    Page page = locks.list(new Query(Map.of("prefix", "job:"), after, count / 200 + 25));
+                    SectionPage page = locks.list(new SectionQuery(Map.of("prefix", "job:"), after, count / 200 + 25));
                     first = keys.isEmpty() ? System.nanoTime() - began : first;
                     assertThat(page.rows().size()).isLessThan(count);
-                    page.rows().stream().map(Row::key).forEach(keys::add);
+                    page.rows().stream().map(SectionRow::key).forEach(keys::add);
                     after = page.next();
                 } while (!after.isEmpty());
                 assertThat(keys.size()).isEqualTo(count);
@@ -238,14 +240,14 @@ class LockCommandsTest {
                     .contains("and 1 more", Long.toString(reader.token()))
                     .hasLineCount(2);
             assertThat(read(settings, "lock", "show", "report")
-                            .expect(Exit.CALLED_WRONGLY)
+                            .expect(ExitCode.CALLED_WRONGLY)
                             .err())
                     .contains("--kind mutex or --kind read");
-            read(settings, "lock", "show", "free").expect(Exit.NOT_FOUND);
+            read(settings, "lock", "show", "free").expect(ExitCode.NOT_FOUND);
             read(settings, "lock", "release", "report", "--kind=mutex", "--reason=" + "x".repeat(200))
-                    .expect(Exit.CALLED_WRONGLY);
+                    .expect(ExitCode.CALLED_WRONGLY);
             read(settings, "lock", "release", "report", "--kind=mutex", "--operator=ada", "--reason=it hangs")
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
 
             assertThatThrownBy(() -> mutex.extend(TTL)).hasMessageContaining("ada: it hangs");
             reader.check();

@@ -115,7 +115,9 @@ class LockRunTest {
                     .get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
             Files.createFile(folder.resolve("go"));
 
-            assertThat(List.of(one.awaitEnd(), two.awaitEnd())).map(Ctl::code).containsExactlyInAnyOrder(42, Exit.BUSY);
+            assertThat(List.of(one.awaitEnd(), two.awaitEnd()))
+                    .map(Ctl::code)
+                    .containsExactlyInAnyOrder(42, ExitCode.BUSY);
         }
         assertThat(Files.readString(folder.resolve("runs"))).matches(name + " \\d+\n");
         assertThat(other.admin().inspect(name)).isEmpty();
@@ -123,21 +125,21 @@ class LockRunTest {
 
     @Test
     void atLeast_keepsALateMachineFromRepeatingTheJob() {
-        Ctl.run(arguments(uri, "echo >>runs", "--at-least=1h")).expect(Exit.DONE);
+        Ctl.run(arguments(uri, "echo >>runs", "--at-least=1h")).expect(ExitCode.DONE);
 
-        Ctl.run(arguments(uri, "echo >>runs")).expect(Exit.BUSY);
+        Ctl.run(arguments(uri, "echo >>runs")).expect(ExitCode.BUSY);
         assertThat(Ctl.run(arguments(uri, "echo >>runs", "--skip-if-busy"))).isEqualTo(new Ctl(0, "", ""));
         assertThat(folder.resolve("runs")).hasContent("\n");
     }
 
     @Test
     void jobThatOutlastsItsLease_keepsTheLock() {
-        Ctl.run(arguments(uri, "sleep 25", "--at-least=1s", TTL)).expect(Exit.DONE);
+        Ctl.run(arguments(uri, "sleep 25", "--at-least=1s", TTL)).expect(ExitCode.DONE);
     }
 
     @Test
     void processesLeftBehind_endBeforeTheRelease() throws Exception {
-        Ctl run = Ctl.run(arguments(uri, "sleep 600 & echo $! >ids")).expect(Exit.DONE);
+        Ctl run = Ctl.run(arguments(uri, "sleep 600 & echo $! >ids")).expect(ExitCode.DONE);
 
         assertThat(run.err()).contains("left processes behind");
         assertEndedWhenTheLockIsFree(awaitIds());
@@ -152,7 +154,7 @@ class LockRunTest {
         assertThat(other.admin().forceRelease(name, "it hangs")).isPresent();
 
         assertEndedWhenTheLockIsFree(ids);
-        assertThat(run.get().expect(Exit.FAILED).err()).contains(name, "The command is ended");
+        assertThat(run.get().expect(ExitCode.FAILED).err()).contains(name, "The command is ended");
     }
 
     @Test
@@ -166,7 +168,7 @@ class LockRunTest {
 
             assertEndedWhenTheLockIsFree(ids);
             proxy.mend();
-            assertThat(run.get().expect(Exit.FAILED).err()).contains("The command is ended");
+            assertThat(run.get().expect(ExitCode.FAILED).err()).contains("The command is ended");
         }
     }
 
@@ -208,11 +210,11 @@ class LockRunTest {
     @Test
     void callsThatWouldProtectNothing_areRefused() {
         assertThat(Ctl.run("lock", "run", "job", "--uri", uri, "ls", "-v")
-                        .expect(Exit.CALLED_WRONGLY)
+                        .expect(ExitCode.CALLED_WRONGLY)
                         .err())
                 .contains("Put -- before");
         assertThat(Ctl.run(arguments("MEMORY:jobs", "true"))
-                        .expect(Exit.CALLED_WRONGLY)
+                        .expect(ExitCode.CALLED_WRONGLY)
                         .err())
                 .contains("excludes no other process");
     }

@@ -191,6 +191,6 @@ class MessageAdviceTest {
 
     private Ctl ctl(String command) {
         return Ctl.with(Map.of("coordkit.outbox.database", pool.getJdbcUrl()), command.split(" ", -1))
-                .expect(Exit.DONE);
+                .expect(ExitCode.DONE);
     }
 }

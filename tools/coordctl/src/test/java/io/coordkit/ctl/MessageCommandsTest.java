@@ -4,8 +4,8 @@ import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.console.internal.MessageSection;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.testkit.server.FreePort;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class MessageCommandsTest {
     private static List<String> ids(SagaShop shop, String options) {
-        return values(shop.ctl(("message ls -o json " + options).split(" ", 0)).expect(Exit.DONE), "id");
+        return values(shop.ctl(("message ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");
     }
 
     @ParameterizedTest
@@ -29,7 +29,7 @@ class MessageCommandsTest {
             String behind = shop.send("mail", "a", "behind");
             String other = shop.blocked("b\u001b", "other");
 
-            assertThat(shop.ctl("message", "show", poison).expect(Exit.DONE).out())
+            assertThat(shop.ctl("message", "show", poison).expect(ExitCode.DONE).out())
                     .contains("no answer from db://", "coordctl message skip " + poison + " --reason TEXT")
                     .containsPattern("payload bytes: +9")
                     .doesNotContain("hush", TxnShop.PAYLOAD);
@@ -43,20 +43,20 @@ class MessageCommandsTest {
             assertThat(List.of("--destination=fax", "--older-than=1d", "--state=skipped"))
                     .allSatisfy(filter -> assertThat(ids(shop, filter)).isEmpty());
 
-            shop.ctl("message", "retry", behind).expect(Exit.FAILED);
-            shop.ctl("message", "skip", poison, "--reason=x", "--if-failures=7").expect(Exit.BUSY);
+            shop.ctl("message", "retry", behind).expect(ExitCode.FAILED);
+            shop.ctl("message", "skip", poison, "--reason=x", "--if-failures=7").expect(ExitCode.BUSY);
             shop.ctl("message", "skip", poison, "--reason=malformed", "--if-failures=1", "--operator=ada")
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
             shop.awaitDelivery("behind");
             assertThat(ids(shop, "--state=skipped")).containsExactly(poison);
-            assertThat(shop.ctl("message", "show", poison).expect(Exit.DONE).out())
+            assertThat(shop.ctl("message", "show", poison).expect(ExitCode.DONE).out())
                     .contains("ada", "malformed")
                     .doesNotContain("hush", TxnShop.PAYLOAD);
-            shop.ctl("message", "retry", poison).expect(Exit.NOT_FOUND);
-            shop.ctl("message", "show", "none").expect(Exit.NOT_FOUND);
+            shop.ctl("message", "retry", poison).expect(ExitCode.NOT_FOUND);
+            shop.ctl("message", "show", "none").expect(ExitCode.NOT_FOUND);
 
             shop.down.clear();
-            shop.ctl("message", "retry", "--destination=mail").expect(Exit.DONE);
+            shop.ctl("message", "retry", "--destination=mail").expect(ExitCode.DONE);
             shop.awaitDelivery("other");
             assertThat(shop.done).containsExactly("behind sent", "other sent");
         }
@@ -76,7 +76,7 @@ class MessageCommandsTest {
                 List<String> listed = new ArrayList<>();
                 String after = "";
                 do {
-                    Page page = section.list(new Query(Map.of(), after, limit));
+                    SectionPage page = section.list(new SectionQuery(Map.of(), after, limit));
                     assertThat(page.rows()).hasSizeLessThanOrEqualTo(limit).allSatisfy(row -> listed.add(row.key()));
                     after = page.next();
                 } while (!after.isEmpty());
@@ -85,7 +85,7 @@ class MessageCommandsTest {
 
             TxnShop.execute(
                     url, "UPDATE coordkit_outbox SET created_ms = created_ms - 3600000 WHERE destination = 'b'");
-            assertThat(section.trouble().groups())
+            assertThat(section.attention().groups())
                     .singleElement()
                     .satisfies(group -> assertThat(group.cause()).startsWith("No process delivers to 'b'"));
             assertThat(ids(shop, "--older-than=50m")).isEqualTo(sent.subList(4, 6));
@@ -107,7 +107,7 @@ class MessageCommandsTest {
         String uri = "jdbc:postgresql://127.0.0.1:" + FreePort.find() + "/x?password=s3cret";
 
         assertThat(Ctl.run("message", "ls", "--uri", uri)
-                        .expect(Exit.UNREACHABLE)
+                        .expect(ExitCode.UNREACHABLE)
                         .err())
                 .doesNotContain("s3cret");
     }
@@ -130,9 +130,9 @@ class MessageCommandsTest {
                     .contains("5 processes have died")
                     .doesNotContain("next attempt", "by itself");
 
-            followAdvice(shop, repaired, "message retry " + repaired).expect(Exit.DONE);
+            followAdvice(shop, repaired, "message retry " + repaired).expect(ExitCode.DONE);
             followAdvice(shop, hopeless, "message skip " + hopeless + " --reason TEXT")
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
 
             TxnShop.await("the deliveries", () -> shop.done.size() >= 2);
             assertThat(shop.done).containsExactlyInAnyOrder(repaired, behind);
@@ -155,7 +155,7 @@ class MessageCommandsTest {
             assertThat(shop.ctl("message", "show", hanging).out()).contains("No answer within PT1S");
 
             followAdvice(shop, hanging, "message skip " + hanging + " --reason TEXT")
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
 
             TxnShop.await("the next message", () -> shop.done.equals(List.of(behind)));
         }

@@ -92,7 +92,7 @@ class OperationsPageTest {
                         .map(word -> word.group(word.group(1) == null ? 2 : 1))
                         .toArray(String[]::new))
                 .map(words -> Ctl.run(Map.of("COORDCTL_CONFIG", config.toString()), words)
-                        .expect(Exit.DONE)
+                        .expect(ExitCode.DONE)
                         .out())
                 .toList();
         assertThat(outputs).hasSizeGreaterThan(3);

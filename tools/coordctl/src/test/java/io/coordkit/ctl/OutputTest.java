@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.coordkit.console.internal.Detail;
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Result;
-import io.coordkit.console.internal.Row;
+import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import io.coordkit.ctl.CommonOptions.Format;
 import io.coordkit.testkit.TestSize;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +41,7 @@ class OutputTest {
         RowLimit limit = new RowLimit();
         limit.rows = rows;
         Terminal terminal = new Terminal(to, err);
-        int code = new Printer(terminal, format).list(new Names(List.of(names)), Map.of(), limit);
+        int code = new SectionPrinter(terminal, format).list(new Names(List.of(names)), Map.of(), limit);
         terminal.flush();
         return code;
     }
@@ -82,9 +82,9 @@ class OutputTest {
 
     @Test
     void noRows_areAnEmptyArray_andAMissingRowHasItsExitCode() throws InterruptedException {
-        assertThat(list(Format.JSON, out, 1)).isEqualTo(Exit.DONE);
-        assertThat(new Printer(new Terminal(out, err), Format.JSON).show(new Names(List.of()), "x"))
-                .isEqualTo(Exit.NOT_FOUND);
+        assertThat(list(Format.JSON, out, 1)).isEqualTo(ExitCode.DONE);
+        assertThat(new SectionPrinter(new Terminal(out, err), Format.JSON).show(new Names(List.of()), "x"))
+                .isEqualTo(ExitCode.NOT_FOUND);
         assertThat(out.toString(UTF_8)).isEqualTo("[]\n");
     }
 
@@ -98,7 +98,7 @@ class OutputTest {
             assertThat(printedBeforePage).hasSize(1);
 
             assertThat(Coordctl.run(List.of("completion"), Map.of(), closed, err))
-                    .isEqualTo(Exit.DONE);
+                    .isEqualTo(ExitCode.DONE);
             assertThat(err.size()).isZero();
         }
     }
@@ -112,16 +112,16 @@ class OutputTest {
         }
 
         @Override
-        public Page list(Query query) {
+        public SectionPage list(SectionQuery query) {
             printedBeforePage.add(out.size());
             int from = query.after().isEmpty() ? 0 : Integer.parseInt(query.after());
-            List<Row> rows = names.stream()
+            List<SectionRow> rows = names.stream()
                     .skip(from)
                     .limit(2)
-                    .map(name ->
-                            new Row(name, "", Map.of("name", name, "age", Duration.ofSeconds(90)), List.of(), "", null))
+                    .map(name -> new SectionRow(
+                            name, "", Map.of("name", name, "age", Duration.ofSeconds(90)), List.of(), "", null))
                     .toList();
-            return new Page(rows, from + 2 < names.size() ? Integer.toString(from + 2) : "");
+            return new SectionPage(rows, from + 2 < names.size() ? Integer.toString(from + 2) : "");
         }
 
         @Override
@@ -150,13 +150,13 @@ class OutputTest {
         }
 
         @Override
-        public Optional<Detail> show(String key) {
+        public Optional<ItemDetail> show(String key) {
             return Optional.empty();
         }
 
         @Override
-        public Result act(Order order) {
-            return new Result(Result.Kind.REFUSED, "Names have no actions");
+        public ActionResult act(ActionRequest order) {
+            return new ActionResult(ActionResult.Kind.REFUSED, "Names have no actions");
         }
     }
 }

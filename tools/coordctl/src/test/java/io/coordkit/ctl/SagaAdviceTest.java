@@ -118,7 +118,7 @@ class SagaAdviceTest extends SagaOperator {
         awaitListed();
         follow("if that cannot help");
         assertThat(ctl("saga settle o --no-effect --reason=x --if-revision " + show().revision())
-                        .expect(Exit.FAILED)
+                        .expect(ExitCode.FAILED)
                         .err())
                 .contains("Only the participant's guard");
         byHand("INSERT INTO booked VALUES (10)");

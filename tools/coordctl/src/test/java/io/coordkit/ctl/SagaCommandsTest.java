@@ -3,12 +3,12 @@ package io.coordkit.ctl;
 import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.console.internal.AttentionSummary;
 import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Row;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
-import io.coordkit.console.internal.Trouble;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import io.coordkit.saga.SagaState;
 import io.coordkit.testkit.server.Servers;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class SagaCommandsTest {
     private static List<String> ids(SagaShop shop, String options) {
-        return values(shop.ctl(("saga ls -o json " + options).split(" ", 0)).expect(Exit.DONE), "id");
+        return values(shop.ctl(("saga ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");
     }
 
     @ParameterizedTest
@@ -34,7 +34,7 @@ class SagaCommandsTest {
             shop.stuck(shop.checkout, "b", "ship");
             shop.stuck(shop.checkout, "c'", "pay");
 
-            assertThat(shop.ctl("saga", "show", "c'").expect(Exit.DONE).out())
+            assertThat(shop.ctl("saga", "show", "c'").expect(ExitCode.DONE).out())
                     .contains("no answer from db://", "coordctl saga retry 'c'\\'''")
                     .containsPattern("reserve +done +local")
                     .doesNotContain("hush", TxnShop.PAYLOAD);
@@ -42,15 +42,15 @@ class SagaCommandsTest {
                     .contains("\"name\":\"checkout\",\"version\":1,\"open\":3,\"needing attention\":3");
 
             assertThat(shop.ctl("saga", "cancel", "a", "--reason=x")
-                            .expect(Exit.FAILED)
+                            .expect(ExitCode.FAILED)
                             .err())
                     .contains("cannot be undone");
-            shop.ctl("saga", "abandon", "a", "--reason=x", "--if-revision=old").expect(Exit.BUSY);
+            shop.ctl("saga", "abandon", "a", "--reason=x", "--if-revision=old").expect(ExitCode.BUSY);
             String revision = values(shop.ctl("saga", "show", "a", "-o", "json"), "revision")
                     .get(0);
             shop.ctl("saga", "abandon", "a", "--reason=by hand", "--operator=ada", "--if-revision", revision)
-                    .expect(Exit.DONE);
-            shop.ctl("saga", "cancel", "c'", "--reason=unwanted").expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
+            shop.ctl("saga", "cancel", "c'", "--reason=unwanted").expect(ExitCode.DONE);
             shop.awaitState("c'", SagaState.COMPENSATED);
             assertThat(shop.ctl("saga", "show", "a").out()).containsPattern("abandon +ada +by hand");
 
@@ -63,11 +63,11 @@ class SagaCommandsTest {
 
             shop.down.clear();
             assertThat(shop.ctl("saga", "retry", "--name=refund")
-                            .expect(Exit.DONE)
+                            .expect(ExitCode.DONE)
                             .out())
                     .isEmpty();
             assertThat(shop.ctl("saga", "retry", "a", "none", "b")
-                            .expect(Exit.NOT_FOUND)
+                            .expect(ExitCode.NOT_FOUND)
                             .err())
                     .contains("'a' is abandoned", "'none' is not stored");
             shop.awaitState("b", SagaState.COMPLETED);
@@ -81,14 +81,14 @@ class SagaCommandsTest {
             shop.stuck(shop.refund, "r", "bank");
 
             assertThat(shop.ctl("saga", "retry", "--name=refund")
-                            .expect(Exit.FAILED)
+                            .expect(ExitCode.FAILED)
                             .err())
                     .contains("check and settle its call", "coordctl saga show r");
-            shop.ctl("saga", "retry", "r").expect(Exit.FAILED);
+            shop.ctl("saga", "retry", "r").expect(ExitCode.FAILED);
             assertThat(ids(shop, "--state=attention")).containsExactly("r");
 
             assertThat(shop.ctl("saga", "retry", "r", "--checked", "--reason=not paid")
-                            .expect(Exit.DONE)
+                            .expect(ExitCode.DONE)
                             .out())
                     .contains("is retried");
         }
@@ -101,24 +101,24 @@ class SagaCommandsTest {
             shop.stuck(shop.checkout, "b", "pay");
             String message = shop.blocked("k", "hello");
 
-            List<Section> sections = Sections.of(LiveParts.of(shop.kit));
+            List<Section> sections = LiveSections.of(LiveParts.of(shop.kit));
 
             assertThat(sections).map(Section::name).containsExactly("sagas", "saga-versions", "messages", "backlog");
             Section sagas = sections.get(0);
-            assertThat(sagas.trouble().count()).isEqualTo(2);
+            assertThat(sagas.attention().count()).isEqualTo(2);
             assertThat(shop.ctl("saga", "ls").out()).contains("stopped").doesNotContain("running");
             assertThat(shop.ctl("saga", "ls", "--output=json").out()).contains("\"state\":\"running\"");
-            assertThat(sections.get(2).trouble().groups())
-                    .map(Trouble.Group::example)
+            assertThat(sections.get(2).attention().groups())
+                    .map(AttentionSummary.Group::example)
                     .containsExactly(message);
-            String next = sagas.list(new Query(Map.of(), "", 1)).next();
-            assertThat(sagas.list(new Query(Map.of(), next, 1)).rows())
-                    .map(Row::key)
+            String next = sagas.list(new SectionQuery(Map.of(), "", 1)).next();
+            assertThat(sagas.list(new SectionQuery(Map.of(), next, 1)).rows())
+                    .map(SectionRow::key)
                     .containsExactly("b");
-            assertThat(sagas.list(new Query(Map.of("id", "b"), "", 5)).rows())
-                    .map(Row::key)
+            assertThat(sagas.list(new SectionQuery(Map.of("id", "b"), "", 5)).rows())
+                    .map(SectionRow::key)
                     .containsExactly("b");
-            assertThat(sagas.list(new Query(Map.of("id", "b", "state", "completed"), "", 5))
+            assertThat(sagas.list(new SectionQuery(Map.of("id", "b", "state", "completed"), "", 5))
                             .rows())
                     .isEmpty();
         }
@@ -134,13 +134,13 @@ class SagaCommandsTest {
             message = shop.blocked("k", "hello");
         }
 
-        Ctl.run("saga", "retry", "a", "--uri", url).expect(Exit.DONE);
-        Ctl.run("message", "retry", message, "--uri", url).expect(Exit.DONE);
+        Ctl.run("saga", "retry", "a", "--uri", url).expect(ExitCode.DONE);
+        Ctl.run("message", "retry", message, "--uri", url).expect(ExitCode.DONE);
 
         assertThat(Ctl.run("saga", "versions", "--uri", url).out())
                 .contains("No running process has registered version 1");
         assertThat(Ctl.run("saga", "retry", "a", "--uri", url)
-                        .expect(Exit.FAILED)
+                        .expect(ExitCode.FAILED)
                         .err())
                 .contains("needs no retry");
         try (SagaShop shop = new SagaShop(url)) {
@@ -155,10 +155,10 @@ class SagaCommandsTest {
         String schema = "--set=coordkit.schema=" + database.name();
         for (String command : List.of("saga", "message")) {
             assertThat(Ctl.run(command, "ls", schema, "--uri", database.adminUrl())
-                            .expect(Exit.CALLED_WRONGLY)
+                            .expect(ExitCode.CALLED_WRONGLY)
                             .err())
                     .contains("does not exist");
-            Ctl.run(command, "ls", "--uri", "jdbc:h2:" + folder.resolve("none")).expect(Exit.CALLED_WRONGLY);
+            Ctl.run(command, "ls", "--uri", "jdbc:h2:" + folder.resolve("none")).expect(ExitCode.CALLED_WRONGLY);
         }
         assertThat(database.tables()).isEmpty();
         assertThat(folder).isEmptyDirectory();
@@ -178,7 +178,7 @@ class SagaCommandsTest {
                     "SPRING_DATASOURCE_URL",
                     database.url());
             assertThat(Ctl.run(variables, command.split(" ", 0))
-                            .expect(Exit.DONE)
+                            .expect(ExitCode.DONE)
                             .err())
                     .contains("none found");
         }
@@ -196,7 +196,7 @@ class SagaCommandsTest {
                         "coordkit.sagas.database", "app:database",
                         "coordkit.sagas.threads", "8",
                         "coordkit.participants.threads", "2"))
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .has("warning", "threads", "coordkit.sagas.threads")
                 .has("ok", "coordkit_saga_guard");
     }
@@ -220,7 +220,9 @@ class SagaCommandsTest {
             message skip a                                  | --reason
             """)
     void wrongCall_saysWhatToDo(String arguments, String expected) {
-        assertThat(Ctl.run(arguments.split(" ", -1)).expect(Exit.CALLED_WRONGLY).err())
+        assertThat(Ctl.run(arguments.split(" ", -1))
+                        .expect(ExitCode.CALLED_WRONGLY)
+                        .err())
                 .contains(expected)
                 .doesNotContain("s3cret");
     }

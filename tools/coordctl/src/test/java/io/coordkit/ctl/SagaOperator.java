@@ -159,7 +159,7 @@ abstract class SagaOperator {
 
     String awaitListed() {
         TxnShop.await("the need for attention", () -> show().needsAttention());
-        Ctl listed = ctl("saga ls --state attention -o json").expect(Exit.DONE);
+        Ctl listed = ctl("saga ls --state attention -o json").expect(ExitCode.DONE);
         assertThat(TxnShop.values(listed, "id")).containsExactly("o");
         return listed.out();
     }
@@ -171,7 +171,7 @@ abstract class SagaOperator {
     }
 
     String advice(String heading) {
-        String shown = ctl("saga show o").expect(Exit.DONE).out();
+        String shown = ctl("saga show o").expect(ExitCode.DONE).out();
         return shown.lines()
                 .filter(line -> line.startsWith(heading + ":"))
                 .findFirst()
@@ -179,7 +179,7 @@ abstract class SagaOperator {
     }
 
     void follow(String heading, String... more) {
-        ctl(advice(heading).split("coordctl ", 2)[1], more).expect(Exit.DONE);
+        ctl(advice(heading).split("coordctl ", 2)[1], more).expect(ExitCode.DONE);
     }
 
     Ctl ctl(String command, String... more) {

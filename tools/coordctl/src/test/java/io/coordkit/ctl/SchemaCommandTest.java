@@ -84,7 +84,7 @@ class SchemaCommandTest {
         }
 
         DoctorRun.of(settings)
-                .exits(Exit.DONE)
+                .exits(ExitCode.DONE)
                 .hasNo("unchecked")
                 .has("ok", "coordkit_txn_log")
                 .has("ok", "coordkit_saga_process")
@@ -143,7 +143,7 @@ class SchemaCommandTest {
     @EnumSource(DatabaseKind.class)
     void noScriptOfAnyModule_isMissing(DatabaseKind kind) throws IOException {
         String printed =
-                Ctl.run("schema", "--for", kind.name()).expect(Exit.DONE).out();
+                Ctl.run("schema", "--for", kind.name()).expect(ExitCode.DONE).out();
 
         assertThat(scripts(kind))
                 .hasSizeGreaterThan(12)
@@ -154,7 +154,7 @@ class SchemaCommandTest {
     @Test
     void onePart_hasOnlyItsTables_inTheSchema() {
         String printed = Ctl.run("schema", "--part", "log", "--schema", "My \"own\"")
-                .expect(Exit.DONE)
+                .expect(ExitCode.DONE)
                 .out();
 
         assertThat(printed.lines().filter(line -> line.startsWith("CREATE")))
@@ -166,9 +166,9 @@ class SchemaCommandTest {
 
     @Test
     void unknownNames_areRefused() {
-        Ctl.run("schema", "--for", "oracle").expect(Exit.CALLED_WRONGLY);
-        Ctl.run("schema", "--part", "queues").expect(Exit.CALLED_WRONGLY);
-        Ctl.run("schema", "--schema", "a\nb").expect(Exit.CALLED_WRONGLY);
+        Ctl.run("schema", "--for", "oracle").expect(ExitCode.CALLED_WRONGLY);
+        Ctl.run("schema", "--part", "queues").expect(ExitCode.CALLED_WRONGLY);
+        Ctl.run("schema", "--schema", "a\nb").expect(ExitCode.CALLED_WRONGLY);
     }
 
     private static List<String> tablesOfAllModules(DatabaseKind kind) throws IOException {

@@ -65,7 +65,10 @@ record ScratchDatabase(DatabaseKind kind, String name, String adminUrl, String u
         List<String> arguments =
                 new ArrayList<>(List.of("schema", "--for", kind.name().toLowerCase(Locale.ROOT), "--schema", name));
         arguments.addAll(List.of(options));
-        run(Ctl.run(arguments.toArray(String[]::new)).expect(Exit.DONE).out().split(";\n", 0));
+        run(Ctl.run(arguments.toArray(String[]::new))
+                .expect(ExitCode.DONE)
+                .out()
+                .split(";\n", 0));
         return run("GRANT SELECT, INSERT, UPDATE, DELETE ON "
                 + switch (kind) {
                     case POSTGRESQL -> "ALL TABLES IN SCHEMA @";

@@ -61,7 +61,7 @@ class SettingsCommandTest {
                         .containsExactlyInAnyOrderElementsOf(stores(file));
                 try (var hold = kit.locks().mutex("job").tryAcquire().orElseThrow()) {
                     Ctl.run("-c", file.toString(), "lock", "run", "job", "--", "true")
-                            .expect(Exit.BUSY);
+                            .expect(ExitCode.BUSY);
                     assertThat(hold.isHeld()).isTrue();
                 }
             }
@@ -70,7 +70,7 @@ class SettingsCommandTest {
 
     private static List<String> stores(Path file) {
         return Ctl.run("settings", "-c", file.toString())
-                .expect(Exit.DONE)
+                .expect(ExitCode.DONE)
                 .out()
                 .lines()
                 .filter(line -> line.startsWith("Store of"))
@@ -93,9 +93,10 @@ class SettingsCommandTest {
                 "COORDKIT_LOCKS_TTL", "9s",
                 "SPRING_APPLICATION_JSON", "{\"coordkit.key-prefix\": \"shop\"}");
 
-        String table = Ctl.run(variables, "settings").expect(Exit.DONE).out();
-        String json =
-                Ctl.run(variables, "settings", "-o", "json").expect(Exit.DONE).out();
+        String table = Ctl.run(variables, "settings").expect(ExitCode.DONE).out();
+        String json = Ctl.run(variables, "settings", "-o", "json")
+                .expect(ExitCode.DONE)
+                .out();
 
         assertThat(table)
                 .containsPattern("coordkit.key-prefix +shop +SPRING_APPLICATION_JSON")
@@ -110,7 +111,7 @@ class SettingsCommandTest {
     @Test
     void unknownStore_isRefusedAfterTheValues() {
         Ctl run = Ctl.with(Map.of("coordkit.locks.uri", "app:ownPool"), "settings")
-                .expect(Exit.CALLED_WRONGLY);
+                .expect(ExitCode.CALLED_WRONGLY);
 
         assertThat(run.out()).containsPattern("app:ownPool +command line").doesNotContain("Store of");
         assertThat(run.err()).contains("COORDKIT_LOCKS_URI");

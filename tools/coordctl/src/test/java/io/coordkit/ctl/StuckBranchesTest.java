@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Query;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
+import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.Codec;
@@ -107,8 +107,8 @@ class StuckBranchesTest extends BranchCases {
 
         Ctl shown = stopped();
         assertThat(shown.out()).contains("500, stored", "key of try", "stopped by");
-        ctl("outside settle order/1 --no-effect --reason x").expect(Exit.CALLED_WRONGLY);
-        ctl("outside settle order/1 --no-effect --reason x --if-revision 0").expect(Exit.BUSY);
+        ctl("outside settle order/1 --no-effect --reason x").expect(ExitCode.CALLED_WRONGLY);
+        ctl("outside settle order/1 --no-effect --reason x --if-revision 0").expect(ExitCode.BUSY);
 
         assertEnds(kit, follow(shown, finding), failing);
     }
@@ -144,7 +144,7 @@ class StuckBranchesTest extends BranchCases {
         provider.failNext(TRY, true);
         Coordkit kit = stuck(outside(database(Store.H2)), TRY);
         String wrong = isGiven ? " --result-file " + Files.write(folder.resolve("result"), new byte[] {-1}) : "";
-        Ctl misread = new Ctl(Exit.DONE, stopped().out().replace(" --result RESULT", wrong), "");
+        Ctl misread = new Ctl(ExitCode.DONE, stopped().out().replace(" --result RESULT", wrong), "");
         follow(follow(misread, "one whole reservation"), "If its transaction needs attention");
         awaitRefusal(kit, "without a result that fits");
 
@@ -245,13 +245,14 @@ class StuckBranchesTest extends BranchCases {
         tryOfADeadCoordinator(participant, "1");
         tryOfADeadCoordinator(participant, "a/b");
 
-        Section live = Sections.of(LiveParts.of(kit)).get(1);
-        String next = live.list(new Query(Map.of(), "", 1)).next();
-        assertThat(live.list(new Query(Map.of(), next, 9)).rows())
+        Section live = LiveSections.of(LiveParts.of(kit)).get(1);
+        String next = live.list(new SectionQuery(Map.of(), "", 1)).next();
+        assertThat(live.list(new SectionQuery(Map.of(), next, 9)).rows())
                 .extracting(row -> row.key())
                 .containsExactly("order/a%2Fb");
-        assertThat(live.trouble().count()).isEqualTo(2);
-        assertThat(live.list(new Query(Map.of("state", "attention"), "", 9)).rows())
+        assertThat(live.attention().count()).isEqualTo(2);
+        assertThat(live.list(new SectionQuery(Map.of("state", "attention"), "", 9))
+                        .rows())
                 .hasSize(2)
                 .allMatch(row -> row.actions().isEmpty());
         assertThat(ctl("outside show order/a%2Fb").out()).contains("asks(...) for the log 'default'");

@@ -80,12 +80,12 @@ class StuckPreparedBranchesTest {
     /** Other tests may have prepared branches on the same server. */
     private List<String> inDoubt(String field) {
         String ours = shop.ctl("in-doubt", "-o", "json")
-                .expect(Exit.DONE)
+                .expect(ExitCode.DONE)
                 .out()
                 .lines()
                 .filter(line -> line.contains(gid))
                 .collect(Collectors.joining());
-        return values(new Ctl(Exit.DONE, ours, ""), field);
+        return values(new Ctl(ExitCode.DONE, ours, ""), field);
     }
 
     private static List<String> items(String url) {
@@ -132,7 +132,8 @@ class StuckPreparedBranchesTest {
 
     /** Uses the statements of the manual. */
     private static void commitByHand(Store store, String url, String gid) throws IOException, SQLException {
-        String manual = Files.readString(Path.of("../../docs/production/databases.md")).split("\n### Two-phase commit\n", -1)[1];
+        String manual = Files.readString(Path.of("../../docs/production/databases.md"))
+                .split("\n### Two-phase commit\n", -1)[1];
         if (store == Store.POSTGRESQL) {
             execute(url, "COMMIT PREPARED '" + find(url, manual.split("```(sql)?", -1)[1], "part_1", gid, "gid") + "'");
         } else {

@@ -145,7 +145,7 @@ class StuckReservationsTest extends BranchCases {
         byHand(put(repair));
 
         assertEnds(kit, follow(shown, finding), committing);
-        assertThat(ctl("outside ls").expect(Exit.CALLED_WRONGLY).err()).contains("--uri");
+        assertThat(ctl("outside ls").expect(ExitCode.CALLED_WRONGLY).err()).contains("--uri");
     }
 
     @Test

@@ -89,7 +89,7 @@ class StuckTransactionsTest {
 
         assertThat(shop.listed(list)).containsExactly("order");
         assertThat(shop.shown("order", "what to do")).contains("the version that wrote it", "restore its row");
-        shop.ctl("txn", "force", "order", "--commit", "--reason=x").expect(Exit.FAILED);
+        shop.ctl("txn", "force", "order", "--commit", "--reason=x").expect(ExitCode.FAILED);
         execute(log, "MERGE INTO coordkit_txn_log KEY (gid) SELECT * FROM saved");
         assertAStartEndsIt();
     }

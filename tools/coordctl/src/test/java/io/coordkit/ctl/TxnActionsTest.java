@@ -7,19 +7,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
-import io.coordkit.console.internal.Detail;
+import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.LiveParts;
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Result;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -35,11 +35,11 @@ class TxnActionsTest {
     private final TxnShop shop = new TxnShop();
 
     private static Section live(Coordkit kit) {
-        return Sections.of(LiveParts.of(kit)).get(0);
+        return LiveSections.of(LiveParts.of(kit)).get(0);
     }
 
-    private static TxnDesk desk(Coordkit kit) {
-        return ((TxnDesk.Source) kit.tcc().admin()).desk();
+    private static TxnOperatorView operatorView(Coordkit kit) {
+        return ((TxnOperatorView.Source) kit.tcc().admin()).operatorView();
     }
 
     @ParameterizedTest
@@ -50,32 +50,34 @@ class TxnActionsTest {
             shop.stuck(kit, "order-2", "bank");
             shop.stuck(kit, "order-3", "stock");
             shop.down.clear();
-            Ctl shown = shop.ctl("txn", "show", "order-1").expect(Exit.DONE);
+            Ctl shown = shop.ctl("txn", "show", "order-1").expect(ExitCode.DONE);
             assertThat(shown.out())
                     .contains("(stock): 2 attempts", "coordctl txn retry order-1")
                     .containsPattern("stock +open +9")
                     .containsPattern("bank +acknowledged +9")
                     .doesNotContain("hush", TxnShop.PAYLOAD);
 
-            Ctl retried = shop.ctl("txn", "retry", "--participant", "stock").expect(Exit.DONE);
+            Ctl retried = shop.ctl("txn", "retry", "--participant", "stock").expect(ExitCode.DONE);
             assertThat(retried.err()).contains("wait for participant 'stock': 2");
             awaitState(kit.tcc(), "order-1", TxnState.COMMITTED);
             awaitState(kit.tcc(), "order-3", TxnState.COMMITTED);
             assertThat(shop.done).contains("CONFIRM order-1 stock", "CONFIRM order-3 stock");
-            assertThat(shop.ctl("txn", "retry", "order-1").expect(Exit.FAILED).err())
+            assertThat(shop.ctl("txn", "retry", "order-1")
+                            .expect(ExitCode.FAILED)
+                            .err())
                     .contains("needs no retry");
-            shop.ctl("txn", "retry", "order-9").expect(Exit.NOT_FOUND);
+            shop.ctl("txn", "retry", "order-9").expect(ExitCode.NOT_FOUND);
 
             assertThat(shop.ctl("txn", "force", "order-2", "--abort", "--reason=x")
-                            .expect(Exit.FAILED)
+                            .expect(ExitCode.FAILED)
                             .err())
                     .contains("A decision cannot be changed", "force order-2 --commit");
             shop.ctl("txn", "force", "order-2", "--commit", "--reason=x", "--if-version=old")
-                    .expect(Exit.BUSY);
+                    .expect(ExitCode.BUSY);
             String version = values(shop.ctl("txn", "show", "order-2", "-o", "json"), "version")
                     .get(0);
             shop.ctl("txn", "force", "order-2", "--commit", "--reason=票 7", "--operator=ann", "--if-version=" + version)
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
             assertThat(kit.tcc().outcome("order-2").orElseThrow().note())
                     .startsWith("ended by hand: ann: 票 7; open: ")
                     .contains("(bank)")
@@ -91,7 +93,7 @@ class TxnActionsTest {
             shop.stuck(kit, "order-1", "stock");
         }
         shop.down.clear();
-        shop.ctl("txn", "retry", "order-1").expect(Exit.DONE);
+        shop.ctl("txn", "retry", "order-1").expect(ExitCode.DONE);
         assertThat(shop.ctl("txn", "show", "order-1").out()).contains("waits for a coordinator");
         assertThat(shop.done).doesNotContain("CONFIRM order-1 stock");
         try (Coordkit kit = shop.start()) {
@@ -106,11 +108,11 @@ class TxnActionsTest {
         shop.down.add("stock");
         try (Coordkit kit = shop.start()) {
             shop.order(kit, "order-1");
-            TxnEntry before = desk(kit).log().find("order-1").orElseThrow();
-            TxnDesk.Owner owner = desk(kit).owners().get(0);
+            TxnEntry before = operatorView(kit).log().find("order-1").orElseThrow();
+            TxnOperatorView.Owner owner = operatorView(kit).owners().get(0);
             assertThat(owner.progress(before)).isPresent();
             shop.ctl("txn", "force", "order-1", "--commit", "--reason=done by hand")
-                    .expect(Exit.DONE);
+                    .expect(ExitCode.DONE);
             await("the end of the calls", () -> owner.progress(before).isEmpty());
         }
     }
@@ -124,11 +126,11 @@ class TxnActionsTest {
                     .timeout(TxnShop.LONG)
                     .run(tx -> {
                         shop.ctl("txn", "force", "order-1", "--commit", "--reason=x")
-                                .expect(Exit.NOT_FOUND);
+                                .expect(ExitCode.NOT_FOUND);
                         Ctl inOneLog = shop.ctl("txn", "force", "order-1", "--abort", "--reason=x", "--log=tcc");
-                        assertThat(inOneLog.expect(Exit.NOT_FOUND).err()).contains("must see all logs");
+                        assertThat(inOneLog.expect(ExitCode.NOT_FOUND).err()).contains("must see all logs");
                         shop.ctl("txn", "force", "order-1", "--abort", "--reason=it hangs", "--operator=ann")
-                                .expect(Exit.DONE);
+                                .expect(ExitCode.DONE);
                         return tx.enlist("stock", new byte[1]);
                     });
             assertThat(outcome).isEqualTo(new Outcome.Aborted<>("order-1", "forced: ann: it hangs"));
@@ -144,8 +146,8 @@ class TxnActionsTest {
         try (Coordkit kit = shop.start()) {
             Section section = live(kit);
             shop.stuck(kit, "order-1", "stock");
-            Detail first = section.show("order-1").orElseThrow();
-            TxnEntry stale = desk(kit).log().find("order-1").orElseThrow();
+            ItemDetail first = section.show("order-1").orElseThrow();
+            TxnEntry stale = operatorView(kit).log().find("order-1").orElseThrow();
             Map<String, Object> stock = first.parts().get(0).rows().get(1);
             assertThat(stock).containsEntry("attempts", 2).doesNotContainKey("next attempt");
             assertThat(String.valueOf(stock.get("last error")))
@@ -153,19 +155,20 @@ class TxnActionsTest {
                     .doesNotContain("hush");
             assertThat(first.row().actions()).containsExactly("retry", "force-commit");
 
-            Order retry = new Order("retry", "order-1", first.row().seen(), "ann", "repaired");
-            assertThat(section.act(retry).kind()).isEqualTo(Result.Kind.DONE);
+            ActionRequest retry =
+                    new ActionRequest("retry", "order-1", first.row().seen(), "ann", "repaired");
+            assertThat(section.act(retry).kind()).isEqualTo(ActionResult.Kind.DONE);
             await(
                     "the second mark",
-                    () -> desk(kit).log().find("order-1").orElseThrow().isMarked());
-            assertThat(section.trouble().count()).isOne();
-            assertThat(section.act(retry).kind()).isEqualTo(Result.Kind.CHANGED);
-            assertThat(section.act(new Order("force-commit", "order-1", retry.seen(), "bob", "lost"))
+                    () -> operatorView(kit).log().find("order-1").orElseThrow().isMarked());
+            assertThat(section.attention().count()).isOne();
+            assertThat(section.act(retry).kind()).isEqualTo(ActionResult.Kind.CHANGED);
+            assertThat(section.act(new ActionRequest("force-commit", "order-1", retry.seen(), "bob", "lost"))
                             .kind())
-                    .isEqualTo(Result.Kind.CHANGED);
+                    .isEqualTo(ActionResult.Kind.CHANGED);
 
             // The same if the change comes between the section's check and its write.
-            LogAccess log = desk(kit).log();
+            LogAccess log = operatorView(kit).log();
             assertThat(log.retry(List.of(stale))).isEmpty();
             assertThat(log.finish(stale, "too late")).isFalse();
             assertThat(log.find("order-1").orElseThrow().isMarked()).isTrue();
@@ -186,7 +189,7 @@ class TxnActionsTest {
 
     private static Instant nextAttempt(Coordkit kit) {
         try {
-            Detail detail = live(kit).show("order-1").orElseThrow();
+            ItemDetail detail = live(kit).show("order-1").orElseThrow();
             return (Instant) detail.parts().get(0).rows().get(1).getOrDefault("next attempt", Instant.EPOCH);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -207,7 +210,7 @@ class TxnActionsTest {
                 String[] words = new String(shell.getInputStream().readAllBytes(), UTF_8)
                         .lines()
                         .toArray(String[]::new);
-                assertThat(shop.ctl(words).expect(Exit.DONE).out()).contains(gid);
+                assertThat(shop.ctl(words).expect(ExitCode.DONE).out()).contains(gid);
             }
         }
     }
@@ -226,7 +229,7 @@ class TxnActionsTest {
                 "ls --log saga",
                 "show " + "x".repeat(65))) {
             assertThat(shop.ctl(("txn " + call).split(" ", -1))
-                            .expect(Exit.CALLED_WRONGLY)
+                            .expect(ExitCode.CALLED_WRONGLY)
                             .err())
                     .doesNotContain("does not exist");
         }

@@ -7,17 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.config.Settings;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.console.internal.TransactionSection;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.core.internal.BranchCodec;
-import io.coordkit.txn.core.internal.OutsideLogs;
+import io.coordkit.txn.core.internal.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
-import io.coordkit.txn.internal.TxnDesk;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -48,7 +48,7 @@ class TxnReadingTest {
 
     private List<String> gids(String options) {
         return values(
-                shop.ctl(("-o json txn ls " + options).strip().split(" ", -1)).expect(Exit.DONE), "gid");
+                shop.ctl(("-o json txn ls " + options).strip().split(" ", -1)).expect(ExitCode.DONE), "gid");
     }
 
     @ParameterizedTest
@@ -68,15 +68,16 @@ class TxnReadingTest {
         shop.with("tcc", url.replaceFirst("user=[^&]*(&password=[^&]*)?", "user=" + user + "&password=test-only"));
 
         assertThat(gids("--state attention")).containsExactly("order-1");
-        assertThat(shop.ctl("txn", "show", "order-1").expect(Exit.DONE).out()).contains("stock");
+        assertThat(shop.ctl("txn", "show", "order-1").expect(ExitCode.DONE).out())
+                .contains("stock");
         assertThat(shop.ctl("txn", "retry", "order-1")
-                        .expect(Exit.CALLED_WRONGLY)
+                        .expect(ExitCode.CALLED_WRONGLY)
                         .err())
                 .contains("Grant")
                 .doesNotContain("test-only");
 
-        shop.with("tcc", url).ctl("txn", "retry", "order-1").expect(Exit.DONE);
-        shop.ctl("txn", "force", "order-2", "--abort", "--reason=x").expect(Exit.DONE);
+        shop.with("tcc", url).ctl("txn", "retry", "order-1").expect(ExitCode.DONE);
+        shop.ctl("txn", "force", "order-2", "--abort", "--reason=x").expect(ExitCode.DONE);
         execute(url, "ALTER TABLE coordkit_txn_log ADD COLUMN kind VARCHAR(16)"); // fails if coordctl has added it
     }
 
@@ -89,8 +90,8 @@ class TxnReadingTest {
                 "jdbc:h2:" + directory.resolve("h2") + ";WRITE_DELAY=0")) {
             shop.with("tcc", log)
                     .ctl("txn", "force", "a", "--abort", "--reason=x")
-                    .expect(Exit.CALLED_WRONGLY);
-            shop.ctl("txn", "ls").expect(Exit.CALLED_WRONGLY);
+                    .expect(ExitCode.CALLED_WRONGLY);
+            shop.ctl("txn", "ls").expect(ExitCode.CALLED_WRONGLY);
         }
         assertThat(directory).isEmptyDirectory();
     }
@@ -115,12 +116,13 @@ class TxnReadingTest {
         }
         Map<Path, String> before = content(directory);
         assertThat(gids("--state attention")).containsExactly("order-1", "order-2");
-        assertThat(shop.ctl("txn", "show", "order-1").expect(Exit.DONE).out()).contains("(stock)");
+        assertThat(shop.ctl("txn", "show", "order-1").expect(ExitCode.DONE).out())
+                .contains("(stock)");
         assertThat(content(directory)).isEqualTo(before);
 
         shop.down.clear();
-        shop.ctl("txn", "force", "order-2", "--commit", "--reason=x").expect(Exit.DONE);
-        shop.ctl("txn", "retry", "--participant", "stock").expect(Exit.DONE);
+        shop.ctl("txn", "force", "order-2", "--commit", "--reason=x").expect(ExitCode.DONE);
+        shop.ctl("txn", "retry", "--participant", "stock").expect(ExitCode.DONE);
         try (Coordkit kit = shop.start()) {
             awaitState(kit.tcc(), "order-1", TxnState.COMMITTED);
             assertThat(kit.tcc().outcome("order-2").orElseThrow().note()).startsWith("ended by hand");
@@ -128,7 +130,8 @@ class TxnReadingTest {
     }
 
     private void assertInUse() {
-        assertThat(shop.ctl("txn", "ls").expect(Exit.UNREACHABLE).err()).contains("only while the application is down");
+        assertThat(shop.ctl("txn", "ls").expect(ExitCode.UNREACHABLE).err())
+                .contains("only while the application is down");
     }
 
     private static Map<Path, String> content(Path directory) throws IOException {
@@ -153,7 +156,7 @@ class TxnReadingTest {
             assertThat(gids("")).containsExactly("order-1", "move-1");
             assertThat(gids("--log tcc")).hasSize(isShared ? 2 : 1);
             shop.down.clear();
-            shop.ctl("txn", "retry", "order-1").expect(Exit.DONE);
+            shop.ctl("txn", "retry", "order-1").expect(ExitCode.DONE);
             awaitState(kit.tcc(), "order-1", TxnState.COMMITTED);
         }
     }
@@ -167,8 +170,8 @@ class TxnReadingTest {
         fill(url, count);
         execute(url, "UPDATE coordkit_txn_log SET format = 9 WHERE gid = '" + gid(1) + "'");
 
-        try (LogAccess log = OutsideLogs.open(new Settings("", Map.of("log", url)))) {
-            TransactionSection section = new TransactionSection(List.of(new TxnDesk(log, List.of(), null)));
+        try (LogAccess log = DetachedLogs.open(new Settings("", Map.of("log", url)))) {
+            TransactionSection section = new TransactionSection(List.of(new TxnOperatorView(log, List.of(), null)));
             assertThat(log.identity()).isNotEmpty();
             int limit = TestSize.of(30, 500);
             List<String> all = new ArrayList<>();
@@ -176,7 +179,7 @@ class TxnReadingTest {
             String after = "";
             do {
                 long began = System.nanoTime();
-                Page page = section.list(new Query(Map.of(), after, limit));
+                SectionPage page = section.list(new SectionQuery(Map.of(), after, limit));
                 millis.add((System.nanoTime() - began) / 1_000_000);
                 assertThat(page.rows()).hasSizeLessThanOrEqualTo(limit);
                 page.rows().forEach(row -> all.add(row.key()));
@@ -189,9 +192,10 @@ class TxnReadingTest {
                                     IntStream.range(0, count).filter(i -> i % 4 >= 2))
                             .mapToObj(TxnReadingTest::gid)
                             .toList());
-            assertThat(section.list(new Query(Map.of("gid", gid(6)), "", 9)).rows())
+            assertThat(section.list(new SectionQuery(Map.of("gid", gid(6)), "", 9))
+                            .rows())
                     .hasSize(1);
-            assertThat(section.list(new Query(Map.of("gid", gid(6), "state", "aborted"), "", 9))
+            assertThat(section.list(new SectionQuery(Map.of("gid", gid(6), "state", "aborted"), "", 9))
                             .rows())
                     .isEmpty();
             assertThat(section.show(gid(0)).orElseThrow().facts()).containsEntry("trace id", "a".repeat(32));
@@ -201,7 +205,7 @@ class TxnReadingTest {
         assertThat(gids("--participant rare")).containsExactly(gid(count - 1));
         assertThat(gids("--older-than 7d")).containsExactly(gid(0), gid(1), gid(4), gid(2), gid(3));
         assertThat(shop.ctl("txn", "force", gid(1), "--abort", "--reason=x")
-                        .expect(Exit.FAILED)
+                        .expect(ExitCode.FAILED)
                         .err())
                 .contains("the version that wrote it");
     }

@@ -98,18 +98,18 @@ final class TxnShop implements BranchEndpoint {
 
     /** Runs the command at the end of this advice. */
     void follow(String advice) {
-        ctl(advice.replaceFirst(".*: coordctl ", "").split(" ", -1)).expect(Exit.DONE);
+        ctl(advice.replaceFirst(".*: coordctl ", "").split(" ", -1)).expect(ExitCode.DONE);
     }
 
     /** Returns one field of {@code txn show}. */
     String shown(String gid, String field) {
-        return values(ctl("txn", "show", gid, "-o", "json").expect(Exit.DONE), field)
+        return values(ctl("txn", "show", gid, "-o", "json").expect(ExitCode.DONE), field)
                 .get(0);
     }
 
     /** Returns the gids that {@code txn ls} lists for this state. */
     List<String> listed(String state) {
-        return values(ctl("txn", "ls", "--state", state, "-o", "json").expect(Exit.DONE), "gid");
+        return values(ctl("txn", "ls", "--state", state, "-o", "json").expect(ExitCode.DONE), "gid");
     }
 
     @Override

@@ -14,14 +14,14 @@ class UriOptionTest {
     void addressInAnotherForm_neverFallsBackToTheSettings(String uri) {
         Ctl run = Ctl.with(Map.of("coordkit.tcc.log", "jdbc:h2:mem:other"), "txn", "ls", "--uri", uri);
 
-        assertThat(run.expect(Exit.CALLED_WRONGLY).err())
+        assertThat(run.expect(ExitCode.CALLED_WRONGLY).err())
                 .contains("--uri", "jdbc:postgresql://")
                 .doesNotContain("s3cret");
     }
 
     @Test
     void inDoubt_asksForTheDatabases() {
-        Ctl run = Ctl.run("in-doubt", "--uri", "jdbc:h2:mem:log").expect(Exit.CALLED_WRONGLY);
+        Ctl run = Ctl.run("in-doubt", "--uri", "jdbc:h2:mem:log").expect(ExitCode.CALLED_WRONGLY);
 
         assertThat(run.err())
                 .contains("coordkit.two-phase.databases", "--config")

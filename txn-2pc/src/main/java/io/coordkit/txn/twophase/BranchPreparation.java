@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.Set;
 import javax.transaction.xa.XAException;
@@ -71,7 +71,7 @@ final class BranchPreparation {
                         database,
                         XaErrors.reason(e));
                 return XaErrors.isConflict(e)
-                        ? Conflicts.refusal(database)
+                        ? ConflictRefusals.refusal(database)
                         : new BranchReply.Refused(
                                 BranchReply.Code.BUSINESS, "database '" + database + "' rolled back its changes");
             }

@@ -4,7 +4,7 @@ import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Threads;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
@@ -121,7 +121,7 @@ final class BranchVotes implements AutoCloseable {
             if (isTooLate(call)) {
                 return late(call);
             }
-            return mayRun ? work.vote(call, holds) : Conflicts.overload(call);
+            return mayRun ? work.vote(call, holds) : ConflictRefusals.overload(call);
         });
         QueuedCall.of(call).enqueue(threads, this, hasTurn);
         return vote;

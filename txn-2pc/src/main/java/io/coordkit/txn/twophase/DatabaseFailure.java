@@ -2,8 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.StartFailure;
+import io.coordkit.internal.sql.DatabaseStartFailure;
+import io.coordkit.internal.sql.SqlFailureKind;
 
 /** Creates the exceptions for databases that cannot be opened. Each message names the database. */
 final class DatabaseFailure {
@@ -15,11 +15,11 @@ final class DatabaseFailure {
 
     /**
      * Returns the exception for a failure. It is a {@link ConfigurationException} if a setting must be changed before
-     * another attempt can succeed. {@link StartFailure} decides that.
+     * another attempt can succeed. {@link DatabaseStartFailure} decides that.
      */
     static CoordException of(String name, Exception failure) {
         String database = "Database '" + name + "'";
-        CoordException known = StartFailure.of(database, failure);
+        CoordException known = DatabaseStartFailure.of(database, failure);
         String message = String.valueOf(known.getMessage());
         boolean isNamed = message.startsWith(database);
         if (!(known instanceof ConfigurationException) || (isNamed && !lacksRight(known))) {
@@ -31,6 +31,6 @@ final class DatabaseFailure {
     }
 
     private static boolean lacksRight(CoordException failure) {
-        return Failure.of(failure) == Failure.NO_RIGHT;
+        return SqlFailureKind.of(failure) == SqlFailureKind.NO_RIGHT;
     }
 }

@@ -3,14 +3,14 @@ package io.coordkit.txn.twophase;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Stores;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.twophase.internal.XaFitness;
+import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -44,7 +44,12 @@ final class DatabaseRegistration {
      * @param isNew true if this start has stored the database's name; false if an earlier start has
      */
     private record Facts(
-            XaServer server, Tables tables, ResourceName name, String owner, boolean isNew, boolean isSerializable) {}
+            XaServer server,
+            TableCatalog tables,
+            ResourceName name,
+            String owner,
+            boolean isNew,
+            boolean isSerializable) {}
 
     /**
      * @param user the group that uses the same name for the database: all coordinators on one transaction log, or all
@@ -96,12 +101,12 @@ final class DatabaseRegistration {
     }
 
     /** Returns one of Coordkit's tables, in the schema that was fixed at the registration. Creates and checks it. */
-    Table table(Statements sql, String name) throws SQLException {
+    QualifiedTable table(Statements sql, String name) throws SQLException {
         return table(facts().tables(), sql, name);
     }
 
-    private Table table(Tables tables, Statements sql, String name) throws SQLException {
-        Table table = tables.ensure(sql, name, DatabaseRegistration.class);
+    private QualifiedTable table(TableCatalog tables, Statements sql, String name) throws SQLException {
+        QualifiedTable table = tables.ensure(sql, name, DatabaseRegistration.class);
         part.usesTables(String.valueOf(sql.connection().getMetaData().getURL()), tables.names());
         return table;
     }
@@ -182,10 +187,10 @@ final class DatabaseRegistration {
 
     private Facts register(XaSession session) throws SQLException {
         int isolation = session.connection().getTransactionIsolation();
-        XaFitness.requireIsolation(isolation, database.name());
+        XaSuitability.requireIsolation(isolation, database.name());
         XaServer server = XaServer.of(session, database);
         server.check(session, database.name());
-        Tables tables = Tables.of(session, schema);
+        TableCatalog tables = TableCatalog.of(session, schema);
         ResourceName name =
                 new ResourceName(table(tables, session, ResourceName.TABLE), server.schemaName(session), user);
         boolean isNew = name.claim(session, database.name());

@@ -1,10 +1,10 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.txn.twophase.internal.XaFitness;
+import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Base64;
@@ -33,7 +33,7 @@ final class H2Xa implements XaServer {
 
     @Override
     public void check(Statements sql, String resource) throws SQLException {
-        XaFitness.requireOfH2(sql, resource);
+        XaSuitability.requireOfH2(sql, resource);
     }
 
     @Override
@@ -47,7 +47,7 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier) {
+    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
         return new XaGuard(database, table, hasQualifier);
     }
 

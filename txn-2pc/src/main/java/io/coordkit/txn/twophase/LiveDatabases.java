@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param onePhase null if no database commits alone
  */
-record LiveDatabases(List<InDoubtScan> scans, @Nullable OnePhase onePhase) implements XaAccess {
+record LiveDatabases(List<InDoubtScan> scans, @Nullable OnePhaseCommit onePhase) implements XaAccess {
     @Override
     public Listing prepared() {
         List<Prepared> branches = scans.stream()

@@ -1,10 +1,10 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.txn.twophase.internal.XaFitness;
+import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,7 @@ final class MySqlXa implements XaServer {
 
     @Override
     public void check(Statements sql, String resource) throws SQLException {
-        XaFitness.requireOfMySql(sql, resource);
+        XaSuitability.requireOfMySql(sql, resource);
     }
 
     /** The URL may spell the name with other upper-case and lower-case letters, or have none. */
@@ -70,7 +70,7 @@ final class MySqlXa implements XaServer {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier) {
+    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
         return new XaGuard(database, table, hasQualifier);
     }
 

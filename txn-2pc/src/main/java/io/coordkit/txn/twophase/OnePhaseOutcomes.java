@@ -1,9 +1,9 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.Decision;
@@ -21,9 +21,9 @@ import java.util.Optional;
 final class OnePhaseOutcomes {
     static final String TABLE = "coordkit_xa_outcome";
 
-    private final Table table;
+    private final QualifiedTable table;
 
-    OnePhaseOutcomes(Table table) {
+    OnePhaseOutcomes(QualifiedTable table) {
         this.table = table;
     }
 
@@ -45,7 +45,7 @@ final class OnePhaseOutcomes {
         try {
             insert(sql, gid, false, shortened);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.UNSTORABLE_TEXT) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.UNSTORABLE_TEXT) {
                 throw e;
             }
             insert(sql, gid, false, shortened.replaceAll("[^\\p{ASCII}]", "?"));
@@ -65,7 +65,7 @@ final class OnePhaseOutcomes {
                     reason);
             return true;
         } catch (SQLException e) {
-            if (Failure.of(e) == Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.DUPLICATE_KEY) {
                 return false;
             }
             throw e;

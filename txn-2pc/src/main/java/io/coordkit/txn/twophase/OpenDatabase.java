@@ -3,10 +3,10 @@ package io.coordkit.txn.twophase;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaPool;
@@ -39,8 +39,8 @@ final class OpenDatabase implements BranchEndpoint {
     private static final Duration BEYOND_ALL_LIMITS = Duration.ofDays(1);
 
     /** With a strict isolation level, even single statements may fail because of others. */
-    private static final Repeats AFTER_CONFLICT =
-            Repeats.afterFailures(Duration.ofSeconds(2), Failure.CONFLICT::equals);
+    private static final SqlRetryPolicy AFTER_CONFLICT =
+            SqlRetryPolicy.afterFailures(Duration.ofSeconds(2), SqlFailureKind.CONFLICT::equals);
 
     private final String name;
     private final DatabaseRegistration registration;
@@ -152,7 +152,7 @@ final class OpenDatabase implements BranchEndpoint {
     }
 
     /** Returns one of Coordkit's tables. Creates it if it does not exist, and checks it. */
-    Table table(String table) throws SQLException {
+    QualifiedTable table(String table) throws SQLException {
         return ask(sql -> registration.table(sql, table));
     }
 

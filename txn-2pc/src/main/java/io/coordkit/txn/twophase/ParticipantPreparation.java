@@ -7,9 +7,9 @@ import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.internal.BranchIdentity;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -78,7 +78,7 @@ final class ParticipantPreparation<P> {
     /** Refuses a payload that cannot be read, because every repetition would fail again. */
     static <P> P read(PayloadReader<P> reader, BranchCall call) {
         try {
-            return Values.readNew(reader, call.payload().toByteArray());
+            return PayloadChecks.readNew(reader, call.payload().toByteArray());
         } catch (IOException e) {
             throw new RefusedException(
                     BranchReply.Code.UNSUPPORTED, call + " has an unreadable payload: " + e.getMessage());
@@ -143,8 +143,8 @@ final class ParticipantPreparation<P> {
             end.cancel();
         }
         BranchReply reply = database.prepare(branch.xid());
-        if (Conflicts.isConflict(reply)) { // the coordinator repeats the call, so the work runs again
-            throw new ParticipantBusyException(call + " failed: " + Conflicts.reason(database.name()), null);
+        if (ConflictRefusals.isConflict(reply)) { // the coordinator repeats the call, so the work runs again
+            throw new ParticipantBusyException(call + " failed: " + ConflictRefusals.reason(database.name()), null);
         }
         if (readOnly && reply instanceof BranchReply.Done) {
             BranchReply unusedReply = database.end(branch.xid(), false);

@@ -1,12 +1,12 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.txn.twophase.internal.XaFitness;
+import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -42,7 +42,7 @@ final class PostgresXa implements XaServer {
             + " set_config(''synchronous_commit'', %L, TRUE) END', session_user, current_setting('role'),"
             + " current_setting('synchronous_commit'))";
 
-    private static final Setting CHECK_CONSTRAINTS = new Setting("SET CONSTRAINTS ALL IMMEDIATE", "");
+    private static final StatementSetting CHECK_CONSTRAINTS = new StatementSetting("SET CONSTRAINTS ALL IMMEDIATE", "");
 
     private final String limits;
 
@@ -74,7 +74,7 @@ final class PostgresXa implements XaServer {
 
     @Override
     public void check(Statements sql, String resource) throws SQLException {
-        int prepared = XaFitness.requireOfPostgreSql(sql, resource);
+        int prepared = XaSuitability.requireOfPostgreSql(sql, resource);
         log.info("Database '{}' allows {} prepared transactions at the same time", resource, prepared);
     }
 
@@ -90,7 +90,7 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier) {
+    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
         return new PostgresXaGuard(database, table, hasQualifier);
     }
 
@@ -163,7 +163,7 @@ final class PostgresXa implements XaServer {
         try {
             return XaServer.endBy(new PostgresXaResource(session), xid, commit);
         } catch (XAException e) {
-            if (Failure.of(e) == Failure.NO_RIGHT) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
                 throw new SQLException(
                         "the branch is still prepared, and belongs to the account '"
                                 + PostgresPrepared.accounts(session).get(xid)

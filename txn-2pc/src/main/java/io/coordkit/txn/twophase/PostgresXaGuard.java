@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -17,7 +17,7 @@ final class PostgresXaGuard extends XaGuard {
             + " objsubid = 1 AND CAST(classid AS BIGINT) << 32 | CAST(objid AS BIGINT) = ? AND database ="
             + " (SELECT oid FROM pg_database WHERE datname = current_database()))";
 
-    PostgresXaGuard(OpenDatabase database, Table table, boolean hasQualifier) {
+    PostgresXaGuard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
         super(database, table, hasQualifier);
     }
 

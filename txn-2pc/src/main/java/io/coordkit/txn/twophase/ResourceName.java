@@ -1,10 +1,10 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,8 +19,8 @@ final class ResourceName {
     static final String TABLE = "coordkit_xa_resource";
 
     /** Other processes may store their names at the same time. */
-    private static final Repeats AFTER_CONTENTION =
-            Repeats.afterContention(Duration.ZERO).atLeast(10);
+    private static final SqlRetryPolicy AFTER_CONTENTION =
+            SqlRetryPolicy.afterContention(Duration.ZERO).atLeast(10);
 
     /**
      * The key under which an owner id is stored begins with this text, see {@link #owner}. No key of a database's name
@@ -31,7 +31,7 @@ final class ResourceName {
     private static final int RADIX = Character.MAX_RADIX;
     private static final int OWNERS = RADIX * RADIX * RADIX * RADIX;
 
-    private final Table table;
+    private final QualifiedTable table;
     private final String place;
     private final String key;
 
@@ -40,7 +40,7 @@ final class ResourceName {
      *     another name counts as another database
      * @param user the random id of a transaction log, for its coordinators; a fixed text for all participants
      */
-    ResourceName(Table table, Optional<String> schema, String user) {
+    ResourceName(QualifiedTable table, Optional<String> schema, String user) {
         this.table = table;
         this.place = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
                 .orElse("");
@@ -133,7 +133,7 @@ final class ResourceName {
             sql.update("INSERT INTO " + table + " (home, name) VALUES (?, ?)", home, name);
             return new Kept(name, true);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
             return read(sql, home).orElseThrow(() -> e);

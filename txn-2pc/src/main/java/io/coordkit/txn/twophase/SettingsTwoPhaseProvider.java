@@ -2,11 +2,11 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Inspection;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.ReadOnlyOpening;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.EmbeddedFiles;
-import io.coordkit.jdbc.internal.Login;
 import io.coordkit.jdbc.internal.xa.FreshXaSource;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
@@ -60,7 +60,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
             }
             databases.refuseUnread();
             CoordinatorSettings.apply(
-                    builder, PREFIX, settings, observer, opened); // last, because a rehearsal ends there
+                    builder, PREFIX, settings, observer, opened); // last, because a dry run ends there
             return builder.open();
         } catch (IllegalArgumentException e) {
             CoordinatorSettings.closeAll(opened);
@@ -75,15 +75,16 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
     @Override
     public XaAccess access(Settings settings, LogAccess log) {
         Settings all = settings.below("databases");
-        List<OutsideDatabases.Database> databases = new ArrayList<>();
+        List<DetachedDatabases.Database> databases = new ArrayList<>();
         for (String name : all.names()) {
-            Settings own = Inspection.mark(all.below(name));
-            databases.add(new OutsideDatabases.Database(
+            Settings own = ReadOnlyOpening.mark(all.below(name));
+            databases.add(new DetachedDatabases.Database(
                     database(name, own, url -> EmbeddedFiles.existing(url, false)),
                     database(name, own, url -> EmbeddedFiles.existing(url, true)),
                     own.text("schema").or(() -> settings.text("schema"))));
         }
-        return new OutsideDatabases(databases, settings.text("home").orElse("default"), settings.text("replaces"), log);
+        return new DetachedDatabases(
+                databases, settings.text("home").orElse("default"), settings.text("replaces"), log);
     }
 
     private static XaDatabase database(String name, Settings settings, UnaryOperator<String> address) {
@@ -102,13 +103,13 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         Optional<Object> client = settings.client(url);
         if (client.isEmpty()) {
             String bounded = JdbcUrl.bounded(url, CONNECT_TIMEOUT, answerTimeout);
-            Login login = Login.of(settings, "", url);
+            DriverLogin login = DriverLogin.of(settings, "", url);
             XADataSource fresh = new FreshXaSource(() -> source(name, bounded, login));
             try {
                 XADataSource checked = source(name, bounded, login);
                 return login.rotates() ? fresh : checked;
             } catch (ConfigurationException e) {
-                if (e.getCause() instanceof ClassNotFoundException && Inspection.isOn(settings)) {
+                if (e.getCause() instanceof ClassNotFoundException && ReadOnlyOpening.isOn(settings)) {
                     return fresh; // a tool needs the driver only when it asks this database
                 }
                 throw e;
@@ -124,7 +125,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
     }
 
     /** Creates the data source by reflection, because the application chooses the JDBC driver. */
-    private static XADataSource source(String name, String url, Login login) {
+    private static XADataSource source(String name, String url, DriverLogin login) {
         String type = Dialect.all()
                 .flatMap(dialect -> dialect.xaDataSource(url).stream())
                 .findFirst()
@@ -151,8 +152,8 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         } catch (ReflectiveOperationException e) {
             throw new ConfigurationException(
                     PREFIX + ".databases." + name + " has a setting that its driver refuses: "
-                            + Secrets.hide(String.valueOf(cause(e).getMessage())),
-                    Secrets.hide(cause(e)));
+                            + SecretMasking.hide(String.valueOf(cause(e).getMessage())),
+                    SecretMasking.hide(cause(e)));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.Divergences;
+import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.core.internal.sql.LaterColumns;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
@@ -41,7 +41,7 @@ final class ThreePhaseRows {
     private static final String ABORT = "A";
 
     private final OpenDatabase database;
-    private final Table table;
+    private final QualifiedTable table;
     private final boolean hasSentName;
 
     /** An expression for the time by the database's clock. */
@@ -108,7 +108,7 @@ final class ThreePhaseRows {
         }
     }
 
-    private ThreePhaseRows(OpenDatabase database, Table table, boolean hasSentName, String now) {
+    private ThreePhaseRows(OpenDatabase database, QualifiedTable table, boolean hasSentName, String now) {
         this.database = database;
         this.table = table;
         this.hasSentName = hasSentName;
@@ -116,7 +116,7 @@ final class ThreePhaseRows {
     }
 
     static ThreePhaseRows open(OpenDatabase database) throws SQLException {
-        Table table = database.table(TABLE);
+        QualifiedTable table = database.table(TABLE);
         Optional<LaterColumns.Missing> missing =
                 database.ask(sql -> LaterColumns.add(sql, table, ThreePhaseRows.class));
         missing.ifPresent(column -> log.warn(
@@ -162,7 +162,7 @@ final class ThreePhaseRows {
                 sql.update(insert, key(name), columns(origin));
                 return State.CAN_COMMIT;
             } catch (SQLException e) {
-                if (Failure.of(e) == Failure.DUPLICATE_KEY) {
+                if (SqlFailureKind.of(e) == SqlFailureKind.DUPLICATE_KEY) {
                     return state(sql, table, name).orElse(State.CAN_COMMIT);
                 }
                 throw e;
@@ -192,7 +192,7 @@ final class ThreePhaseRows {
         return ask(sql -> state(sql, table, name));
     }
 
-    static Optional<State> state(Statements sql, Table table, BranchName name) throws SQLException {
+    static Optional<State> state(Statements sql, QualifiedTable table, BranchName name) throws SQLException {
         String query = "SELECT state, decided FROM " + table + ONE;
         return sql.first(row -> State.of(row.getString("state"), row.getString("decided")), query, key(name));
     }
@@ -252,7 +252,8 @@ final class ThreePhaseRows {
         return ask(sql -> decide(sql, table, name, commit));
     }
 
-    static Optional<State> decide(Statements sql, Table table, BranchName name, boolean commit) throws SQLException {
+    static Optional<State> decide(Statements sql, QualifiedTable table, BranchName name, boolean commit)
+            throws SQLException {
         return noteDecision(sql, table, name, commit, OPEN) > 0
                 ? Optional.of(commit ? State.TOLD_COMMIT : State.TOLD_ABORT)
                 : state(sql, table, name);
@@ -263,7 +264,8 @@ final class ThreePhaseRows {
         ask(sql -> noteDecision(sql, table, name, commit, ""));
     }
 
-    private static int noteDecision(Statements sql, Table table, BranchName name, boolean commit, String condition)
+    private static int noteDecision(
+            Statements sql, QualifiedTable table, BranchName name, boolean commit, String condition)
             throws SQLException {
         String update = "UPDATE " + table + " SET decided = ?, decided_ms = "
                 + sql.dialect().nowMillis() + ONE + condition;
@@ -331,7 +333,7 @@ final class ThreePhaseRows {
                         new TxnOrigin(
                                 row.getString("home"),
                                 row.getString("coordinator"),
-                                Divergences.reportingEpoch(committed),
+                                DivergedBranches.reportingEpoch(committed),
                                 deadline))
                 .about(sentName == null ? "" : sentName, "");
     }

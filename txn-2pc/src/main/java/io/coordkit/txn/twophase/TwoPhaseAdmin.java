@@ -4,7 +4,7 @@ import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.TxnDesk;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.internal.XaAccess;
 import java.time.Duration;
 import java.util.List;
@@ -16,10 +16,10 @@ import java.util.Set;
  * {@link #force} also find such transactions. Lists do not contain them, because they are finished and not in the
  * transaction log. Their outcome cannot be changed.
  */
-record TwoPhaseAdmin(TxnAdmin log, XaAccess databases) implements TxnAdmin, TxnDesk.Source {
+record TwoPhaseAdmin(TxnAdmin log, XaAccess databases) implements TxnAdmin, TxnOperatorView.Source {
     @Override
-    public TxnDesk desk() {
-        return ((TxnDesk.Source) log).desk().with(databases);
+    public TxnOperatorView operatorView() {
+        return ((TxnOperatorView.Source) log).operatorView().with(databases);
     }
 
     @Override

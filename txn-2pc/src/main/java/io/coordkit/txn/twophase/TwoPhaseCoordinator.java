@@ -78,14 +78,14 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     private final ThreadLocal<XaTransaction> current = new ThreadLocal<>();
 
     private final AtomicInteger serial = new AtomicInteger();
-    private final @Nullable OnePhase onePhase;
+    private final @Nullable OnePhaseCommit onePhase;
     private final EarlierRuns earlierRuns = new EarlierRuns(this::outcome);
     private final List<InDoubtScan> scans;
 
     private TwoPhaseCoordinator(
             Coordinator coordinator,
             Map<String, OpenDatabase> databases,
-            @Nullable OnePhase onePhase,
+            @Nullable OnePhaseCommit onePhase,
             List<InDoubtScan> scans,
             SystemScheduler scheduler) {
         super(coordinator);
@@ -283,7 +283,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                         home());
             }
             Map<String, OpenDatabase> opened = new ConcurrentHashMap<>();
-            OnePhase outcomes = onePhase ? new OnePhase() : null;
+            OnePhaseCommit outcomes = onePhase ? new OnePhaseCommit() : null;
             try {
                 Coordinator coordinator = build(identity -> {
                     DatabaseOpener.openAll(databases.values(), schemas, identity, opened);

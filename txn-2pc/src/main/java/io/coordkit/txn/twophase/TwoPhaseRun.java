@@ -37,7 +37,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private final String gid;
     private final Coordinator coordinator;
     private final Map<String, OpenDatabase> databases;
-    private final @Nullable OnePhase onePhase;
+    private final @Nullable OnePhaseCommit onePhase;
     private final EarlierRuns earlierRuns;
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
@@ -53,7 +53,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             String gid,
             Coordinator coordinator,
             Map<String, OpenDatabase> databases,
-            @Nullable OnePhase onePhase,
+            @Nullable OnePhaseCommit onePhase,
             EarlierRuns earlierRuns,
             Scheduler scheduler,
             ThreadLocal<XaTransaction> current,
@@ -106,7 +106,8 @@ final class TwoPhaseRun implements TwoPhaseCall {
         return begin(body, coordinator.with(work), null);
     }
 
-    private <T> Outcome<T> begin(TwoPhaseBody<T> body, Coordinator.Runner<T> runner, @Nullable OnePhase committing)
+    private <T> Outcome<T> begin(
+            TwoPhaseBody<T> body, Coordinator.Runner<T> runner, @Nullable OnePhaseCommit committing)
             throws InterruptedException {
         Start start = coordinator.start(terms);
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();

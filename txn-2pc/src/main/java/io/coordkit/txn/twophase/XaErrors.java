@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.Secrets;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.List;
@@ -25,9 +25,9 @@ final class XaErrors {
     static boolean isConflict(Throwable failure) {
         List<Throwable> causes =
                 Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
-        return causes.stream().map(Failure::of).noneMatch(Failure.LOST_CONNECTION::equals)
+        return causes.stream().map(SqlFailureKind::of).noneMatch(SqlFailureKind.LOST_CONNECTION::equals)
                 && causes.stream()
-                        .anyMatch(cause -> Failure.of(cause).isContention()
+                        .anyMatch(cause -> SqlFailureKind.of(cause).isContention()
                                 || (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK));
     }
 
@@ -69,7 +69,7 @@ final class XaErrors {
 
     /** The database's message without secrets, for logs and exceptions. */
     static String reason(Exception e) {
-        String message = Secrets.hide(String.valueOf(e.getMessage()));
+        String message = SecretMasking.hide(String.valueOf(e.getMessage()));
         if (e instanceof XAException xa) {
             return "XA error " + xa.errorCode + " (" + meaning(xa) + ")"
                     + (xa.getMessage() == null ? "" : ", " + message);

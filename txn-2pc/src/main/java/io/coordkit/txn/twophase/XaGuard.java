@@ -1,9 +1,9 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.sql.LaterColumns;
@@ -25,10 +25,10 @@ class XaGuard {
     private static final String TABLE = "coordkit_xa_guard";
 
     private final OpenDatabase database;
-    private final Table table;
+    private final QualifiedTable table;
     private final boolean hasQualifier;
 
-    XaGuard(OpenDatabase database, Table table, boolean hasQualifier) {
+    XaGuard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
         this.database = database;
         this.table = table;
         this.hasQualifier = hasQualifier;
@@ -36,7 +36,7 @@ class XaGuard {
 
     /** Creates the table if it does not exist, and adds the column that earlier releases lack. */
     static XaGuard open(OpenDatabase database) throws SQLException {
-        Table table = database.table(TABLE);
+        QualifiedTable table = database.table(TABLE);
         Optional<LaterColumns.Missing> missing = database.ask(sql -> LaterColumns.add(sql, table, XaGuard.class));
         missing.ifPresent(column -> log.warn(
                 "Database '{}': table {} lacks the column qualifier. If another log or participant uses the gid and the"
@@ -69,7 +69,7 @@ class XaGuard {
                     values);
             return true;
         } catch (SQLException e) {
-            if (Failure.of(e) == Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.DUPLICATE_KEY) {
                 return false;
             }
             throw e;

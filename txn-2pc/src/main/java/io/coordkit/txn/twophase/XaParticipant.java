@@ -5,7 +5,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.InDoubt;
@@ -14,7 +14,7 @@ import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.DetachedInquiries;
-import io.coordkit.txn.core.internal.Locking;
+import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -214,7 +214,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
             }
             log.debug("{} rows older than {} were deleted", purged, retention);
         } catch (SQLException e) {
-            throw new BackendUnreachableException(Failure.reason(e), e);
+            throw new BackendUnreachableException(SqlFailureKind.reason(e), e);
         }
     }
 
@@ -254,7 +254,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
         private @Nullable Duration alone;
         private Optional<String> schema = Optional.empty();
         private boolean readOnly;
-        private @Nullable Locking locking;
+        private @Nullable TryLockOptions locking;
 
         private Builder(XaDatabase database, XaStep.Work<P> work, PayloadReader<P> reader) {
             this.database = database;
@@ -365,7 +365,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
          */
         public Builder<P> locking(
                 LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
-            locking = new Locking(client, wait, call -> names.apply(ParticipantPreparation.read(reader, call)));
+            locking = new TryLockOptions(client, wait, call -> names.apply(ParticipantPreparation.read(reader, call)));
             return this;
         }
 

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ interface XaServer {
     String randomOrder();
 
     /** Returns the guard of a participant. */
-    XaGuard guard(OpenDatabase database, Table table, boolean hasQualifier);
+    XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier);
 
     /** Makes a new connection ready for branches. The caller closes it if this fails. */
     PooledXa open(XaSession session) throws SQLException;

@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.Locking;
+import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
@@ -52,6 +52,6 @@ public final class XaStep {
      * @throws IllegalStateException if the work holds no locks
      */
     public Hold hold(String name) {
-        return Locking.hold(call, holds, name);
+        return TryLockOptions.hold(call, holds, name);
     }
 }

@@ -230,7 +230,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     /**
      * Whether one of the transaction's databases has stored an outcome of an earlier run with the same global id (gid).
      */
-    boolean hasOnePhaseOutcome(OnePhase onePhase) {
+    boolean hasOnePhaseOutcome(OnePhaseCommit onePhase) {
         return begun.entrySet().stream()
                 .anyMatch(each -> onePhase.hasOutcome(database(each.getKey()), each.getValue()));
     }

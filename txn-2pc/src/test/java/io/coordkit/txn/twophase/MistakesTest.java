@@ -125,13 +125,13 @@ class MistakesTest {
             mistake(
                     "knows nothing of what was decided",
                     "X18",
-                    in("twophase.OnePhase", named("prevent"), empty()),
+                    in("twophase.OnePhaseCommit", named("prevent"), empty()),
                     in("coordinator.Coordinator", named("outcome"), empty())),
             mistake(
                     "takes a lost answer for an abort",
                     "X17 X19",
                     in(
-                            "twophase.OnePhase",
+                            "twophase.OnePhaseCommit",
                             named("abort"),
                             MethodCall.invoke(method(MistakesTest.class, "aborted"))
                                     .withArgument(1))),

@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
@@ -141,7 +141,8 @@ final class TestShop implements AutoCloseable {
     /** Returns the id that marks the branches of a log's coordinators in the connection's database. */
     static String owner(Connection connection, String logIdentity) throws SQLException {
         Statements sql = Statements.on(connection);
-        Table table = Tables.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, ResourceName.class);
+        QualifiedTable table =
+                TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, ResourceName.class);
         XaServer server = XaServer.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
         return new ResourceName(table, server.schemaName(sql), logIdentity).owner(sql);
     }

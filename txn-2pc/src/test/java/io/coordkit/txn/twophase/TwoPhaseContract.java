@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
@@ -574,7 +574,7 @@ abstract class TwoPhaseContract {
                 insert(tx, "orders", "rolled back");
                 SQLException failure = deadlock.strike(tx.connection("orders"));
                 assertThat(Stream.iterate(failure, Objects::nonNull, SQLException::getNextException))
-                        .anyMatch(cause -> Failure.of(cause).isContention());
+                        .anyMatch(cause -> SqlFailureKind.of(cause).isContention());
                 try {
                     insert(tx, "orders", "after it");
                 } catch (SQLException saysSo) {

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
@@ -40,7 +40,7 @@ class XaSurroundingsTest {
         protected void createTables(String jdbcUrl) {
             try (Connection connection = new UrlDataSource(jdbcUrl).getConnection()) {
                 Statements sql = Statements.on(connection);
-                Tables tables = Tables.of(sql, Optional.empty());
+                TableCatalog tables = TableCatalog.of(sql, Optional.empty());
                 for (String table : List.of("resource", "outcome", "guard", "three_phase")) {
                     tables.create(sql, "coordkit_xa_" + table, XaDatabase.class);
                 }

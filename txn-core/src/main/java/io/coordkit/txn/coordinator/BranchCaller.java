@@ -1,13 +1,13 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.FairShares;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.Shares;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler.Scheduled;
-import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -36,7 +36,7 @@ final class BranchCaller {
     private final CoordinatorThreads threads;
     private final CoordObserver observer;
     private final ShareLimit limit;
-    private final Map<String, Shares> permits = new ConcurrentHashMap<>();
+    private final Map<String, FairShares> permits = new ConcurrentHashMap<>();
     private final InstantSource logClock;
     private final ParticipantFailureLog failures;
 
@@ -66,7 +66,7 @@ final class BranchCaller {
             BooleanSupplier wanted) {
         CompletableFuture<BranchReply> answer = new CompletableFuture<>();
         AtomicBoolean called = new AtomicBoolean();
-        Consumer<Shares.Place> made = permit -> {
+        Consumer<FairShares.Place> made = permit -> {
             CompletionStage<BranchReply> reply = answer;
             try {
                 if (!answer.isDone() && wanted.getAsBoolean()) {
@@ -80,9 +80,11 @@ final class BranchCaller {
             }
         };
         Object kind = List.of(call.operation(), attempt == 1);
-        Shares shares = permits.computeIfAbsent(call.participant(), any -> new Shares(limit, threads.scheduler()));
+        FairShares shares =
+                permits.computeIfAbsent(call.participant(), any -> new FairShares(limit, threads.scheduler()));
         // Repeated calls come from the timer's thread, which must not be kept busy.
-        Optional<Shares.Place> free = attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(kind) : Optional.empty();
+        Optional<FairShares.Place> free =
+                attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(kind) : Optional.empty();
         if (free.isPresent()) {
             made.accept(free.get());
             limit(answer, timeout, called);
@@ -90,12 +92,12 @@ final class BranchCaller {
             // A repeated try does not queue behind the new ones, because its participant may have reserved by now.
             shares.request(
                     kind,
-                    attempt == 1 ? QueuedCall.maxWait(call, logClock.instant()) : Shares.NO_LIMIT,
+                    attempt == 1 ? QueuedCall.maxWait(call, logClock.instant()) : FairShares.NO_LIMIT,
                     permit -> {
                         limit(answer, timeout, called);
                         threads.onCallThread(call.participant(), () -> made.accept(permit));
                     },
-                    () -> answer.complete(Conflicts.overload(call)));
+                    () -> answer.complete(ConflictRefusals.overload(call)));
         }
         return answer.whenComplete((reply, failure) -> {
             observer.on(new CoordEvent.TxnBranchCalled(
@@ -125,7 +127,7 @@ final class BranchCaller {
      * stage that the endpoint has returned.
      */
     private void releaseAfter(
-            CompletionStage<BranchReply> answer, CompletionStage<BranchReply> made, Shares.Place permit) {
+            CompletionStage<BranchReply> answer, CompletionStage<BranchReply> made, FairShares.Place permit) {
         answer.whenComplete((reply, failure) -> {
             try {
                 if (failure instanceof TimeoutException) {

@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.txn.TxnDetails;
-import io.coordkit.txn.internal.TxnDesk;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
 import java.time.Duration;
@@ -37,8 +37,8 @@ record BranchProgress(
         return new BranchProgress(id, participant, acknowledged, attempts, lastResult, nanos);
     }
 
-    TxnDesk.Attempts attempts(long now) {
-        return new TxnDesk.Attempts(details(), next == null ? null : Duration.ofNanos(Math.max(0, next - now)));
+    TxnOperatorView.Attempts attempts(long now) {
+        return new TxnOperatorView.Attempts(details(), next == null ? null : Duration.ofNanos(Math.max(0, next - now)));
     }
 
     TxnDetails.Branch details() {

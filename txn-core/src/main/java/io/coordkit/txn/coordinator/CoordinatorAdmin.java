@@ -10,7 +10,7 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.PlainLogAccess;
 import io.coordkit.txn.internal.BranchAdmins;
-import io.coordkit.txn.internal.TxnDesk;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnNames;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Lets operators list, retry and end transactions. Uses the transaction log, and the progress of the second phases that
  * run on this coordinator. Thread-safe.
  */
-final class CoordinatorAdmin implements TxnAdmin, TxnDesk.Source, BranchAdmins {
+final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, BranchAdmins {
     private static final Logger log = LoggerFactory.getLogger(CoordinatorAdmin.class);
     private static final Set<TxnState> UNFINISHED = EnumSet.of(TxnState.COMMITTING, TxnState.ABORTING);
 
@@ -45,8 +45,8 @@ final class CoordinatorAdmin implements TxnAdmin, TxnDesk.Source, BranchAdmins {
     }
 
     @Override
-    public TxnDesk desk() {
-        return new TxnDesk(
+    public TxnOperatorView operatorView() {
+        return new TxnOperatorView(
                 new CoordinatorAccess(PlainLogAccess.of(runtime.log()), runtime.threads()), List.of(phases), null);
     }
 

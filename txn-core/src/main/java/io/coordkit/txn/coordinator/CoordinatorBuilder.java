@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Modules;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.core.LogIdentity;
@@ -290,7 +290,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param more opens these participants. Its argument is the random id of the transaction log
      */
     protected final Coordinator build(Function<String, Map<String, ? extends BranchEndpoint>> more) {
-        Modules.requireOneVersion();
+        ModuleVersions.requireOneVersion();
         if (log == null) {
             throw new ConfigurationException("A coordinator needs a log: call log(...)");
         }

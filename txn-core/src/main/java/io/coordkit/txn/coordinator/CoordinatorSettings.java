@@ -3,12 +3,12 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.internal.DryRun;
 import io.coordkit.internal.HiddenClients;
-import io.coordkit.internal.Modules;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.Stores;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.observe.CoordObserver;
@@ -108,7 +108,7 @@ public final class CoordinatorSettings {
         }
         if (uri.startsWith("jdbc:")) {
             OwnPool pool = OwnPool.open(
-                    new UrlSource(uri, Login.of(settings, "", uri), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
+                    new UrlSource(uri, DriverLogin.of(settings, "", uri), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
                     "coordkit-txn-log",
                     CoordinatorThreads.LOG_CONNECTIONS,
                     ANSWER_TIMEOUT,
@@ -117,7 +117,7 @@ public final class CoordinatorSettings {
             return sqlLog(pool, settings);
         }
         URI directory = uri(uri, prefix + ".log");
-        Rehearsal.end(settings);
+        DryRun.end(settings);
         TxnLog files = Stores.opening(prefix).open(uri, settings, "", () -> FileTxnLog.open(directory));
         opened.push(files::close);
         return files;
@@ -125,7 +125,7 @@ public final class CoordinatorSettings {
 
     private static TxnLog sqlLog(DataSource source, Settings settings) {
         Optional<String> schema = settings.text("schema");
-        Rehearsal.end(settings);
+        DryRun.end(settings);
         TxnLog log = schema.map(name -> SqlTxnLog.using(source, name)).orElseGet(() -> SqlTxnLog.using(source));
         HiddenClients.find(settings, HiddenClients.SERVICE, String.class)
                 .ifPresent(service -> LogOwner.require(log, service));
@@ -153,8 +153,8 @@ public final class CoordinatorSettings {
                 .orElseThrow(() -> ServiceFiles.notFound(
                         BranchEndpointProvider.class,
                         "No module on the class path reaches participant '" + name + "' by the scheme '"
-                                + uri.getScheme() + "'; for grpc " + Modules.add("txn-grpc") + ", for http "
-                                + Modules.add("txn-http")))
+                                + uri.getScheme() + "'; for grpc " + ModuleVersions.add("txn-grpc") + ", for http "
+                                + ModuleVersions.add("txn-http")))
                 .open(uri, settings, callTimeout);
     }
 

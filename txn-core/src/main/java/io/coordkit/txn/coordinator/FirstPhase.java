@@ -4,7 +4,7 @@ import io.coordkit.internal.LogContext;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.coordinator.MissingVote.Reason;
-import io.coordkit.txn.core.internal.Conflicts;
+import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -49,7 +49,7 @@ final class FirstPhase {
     private final long endNanos;
     private final List<Operation> rounds;
     private final CoordinatorRuntime runtime;
-    private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+    private final CompletableFuture<ProposedDecision> verdict = new CompletableFuture<>();
     /** The branches that have not voted yes in this round, by their ids. */
     private final Map<String, MissingVote> missing = new ConcurrentSkipListMap<>();
 
@@ -88,7 +88,7 @@ final class FirstPhase {
     }
 
     /** The proposed decision; empty while the phase has not ended. */
-    Optional<Verdict> ended() {
+    Optional<ProposedDecision> ended() {
         return Optional.ofNullable(verdict.getNow(null));
     }
 
@@ -102,7 +102,7 @@ final class FirstPhase {
      * Returns the proposed decision, at the latest at the deadline. The thread that waits here ends the phase at the
      * deadline itself, without a timer thread. So a busy coordinator cannot delay the answer beyond the deadline.
      */
-    Verdict verdict() throws InterruptedException {
+    ProposedDecision verdict() throws InterruptedException {
         await(verdict);
         return verdict.join();
     }
@@ -133,7 +133,7 @@ final class FirstPhase {
 
     private void ask(List<TxnBranch> branches, int round) {
         if (branches.isEmpty() || round == rounds.size()) {
-            verdict.complete(Verdict.COMMIT);
+            verdict.complete(ProposedDecision.COMMIT);
             return;
         }
         branches.forEach(branch -> missing(branch, Reason.NOT_CALLED, "not called yet"));
@@ -172,8 +172,8 @@ final class FirstPhase {
      *
      * @return the proposed decision
      */
-    Verdict abort(AbortCause cause, String reason) {
-        verdict.complete(Verdict.abort(cause, reason));
+    ProposedDecision abort(AbortCause cause, String reason) {
+        verdict.complete(ProposedDecision.abort(cause, reason));
         return verdict.join();
     }
 
@@ -183,7 +183,7 @@ final class FirstPhase {
             log.warn(
                     "Transaction {} {}: {} was refused, {}", gid, name(branch), operation, Answers.line(refused, null));
         }
-        if (Conflicts.isConflict(refused)) {
+        if (ConflictRefusals.isConflict(refused)) {
             abort(new AbortCause(AbortCode.BUSY, branch.participant(), ""), refused.reason());
             return;
         }

@@ -41,14 +41,14 @@ record MissingVote(TxnBranch branch, Reason reason, String details) {
     }
 
     /** Proposes to abort a transaction at its deadline, because these votes are missing. */
-    static Verdict abort(List<MissingVote> missing) {
+    static ProposedDecision abort(List<MissingVote> missing) {
         boolean busy =
                 missing.stream().allMatch(vote -> vote.reason == Reason.NOT_CALLED || vote.reason == Reason.BUSY);
         String first = missing.stream()
                 .map(vote -> vote.branch.participant())
                 .findFirst()
                 .orElse("");
-        return Verdict.abort(
+        return ProposedDecision.abort(
                 new AbortCause(busy && !first.isEmpty() ? AbortCode.BUSY : AbortCode.TIMED_OUT, first, ""),
                 missing.stream().map(MissingVote::forCaller).distinct().collect(Collectors.joining("; ")));
     }

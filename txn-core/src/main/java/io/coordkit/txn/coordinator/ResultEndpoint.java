@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.Stages;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -24,7 +24,7 @@ final class ResultEndpoint implements BranchEndpoint {
 
     @Override
     public CompletionStage<BranchReply> call(BranchCall call) {
-        return Stages.map(participant.tryForResult(call), this::keep);
+        return CancellableStages.map(participant.tryForResult(call), this::keep);
     }
 
     private BranchReply keep(TryReply answer) {

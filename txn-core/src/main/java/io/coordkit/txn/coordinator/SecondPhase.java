@@ -2,7 +2,7 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.observe.CoordEvent;
-import io.coordkit.txn.core.internal.Divergences;
+import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.BranchCall;
@@ -256,8 +256,8 @@ final class SecondPhase {
     private void mark(String problems, int failures) {
         try {
             boolean committed = !transaction.state().isCommit();
-            diverged.forEach(
-                    branch -> Divergences.list(runtime.log(), BranchIdentity.of(transaction.gid(), branch), committed));
+            diverged.forEach(branch ->
+                    DivergedBranches.list(runtime.log(), BranchIdentity.of(transaction.gid(), branch), committed));
             if (!isLost()) {
                 runtime.log().needAttention(transaction.gid(), problems);
             }

@@ -3,8 +3,8 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.BranchIdentity;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * transaction that was given up here, without telling this one. So only the progress of such transactions is kept, and
  * only for the latest 1,000. The transaction log has all that is needed to continue them. Thread-safe.
  */
-final class SecondPhases implements TxnDesk.Owner {
+final class SecondPhases implements TxnOperatorView.Owner {
     private static final Logger log = LoggerFactory.getLogger(SecondPhases.class);
     private static final int MAX_GIVEN_UP = 1_000;
 
@@ -250,11 +250,11 @@ final class SecondPhases implements TxnDesk.Owner {
     }
 
     @Override
-    public Optional<TxnDesk.Progress> progress(TxnEntry entry) {
+    public Optional<TxnOperatorView.Progress> progress(TxnEntry entry) {
         long now = runtime.nanoTime();
         return Optional.ofNullable(running.get(entry.gid()))
                 .filter(known -> known.epoch() >= entry.epoch())
-                .map(known -> new TxnDesk.Progress(
+                .map(known -> new TxnOperatorView.Progress(
                         known.traceparent(),
                         known.progress().get().stream()
                                 .map(branch -> branch.attempts(now))

@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
@@ -32,7 +32,7 @@ final class TransactionRecovery {
 
     private final CoordinatorRuntime runtime;
     private final SecondPhases phases;
-    private final PurgePace pace;
+    private final PurgeRateLimit pace;
 
     /**
      * The time until which a claim without an answer may still take effect, as a time of
@@ -46,7 +46,7 @@ final class TransactionRecovery {
     TransactionRecovery(CoordinatorRuntime runtime, SecondPhases phases) {
         this.runtime = runtime;
         this.phases = phases;
-        this.pace = new PurgePace(runtime::nanoTime);
+        this.pace = new PurgeRateLimit(runtime::nanoTime);
         this.lateClaimsUntil = runtime.nanoTime();
     }
 
@@ -213,7 +213,7 @@ final class TransactionRecovery {
     void purge() {
         int purged = pace.purgeUnlessIdle(
                         runtime.membership().renewalInterval(),
-                        () -> runtime.log().purge(runtime.retention(), PurgePace.BATCH))
+                        () -> runtime.log().purge(runtime.retention(), PurgeRateLimit.BATCH))
                 .rows();
         if (purged > 0) {
             log.info("{} transactions that were finished {} ago were purged", purged, runtime.retention());

@@ -102,7 +102,7 @@ final class TransactionRun implements OpenRun {
         }
     }
 
-    private void fail(Verdict abort) {
+    private void fail(ProposedDecision abort) {
         throw new TryFailedException(context.gid(), abort.decision().reason(), null);
     }
 
@@ -111,7 +111,7 @@ final class TransactionRun implements OpenRun {
     }
 
     /** Proposes an abort, unless the first phase has just ended. */
-    private Verdict interrupt() {
+    private ProposedDecision interrupt() {
         interruptedThread = Thread.currentThread();
         return phase.abort(AbortCause.of(AbortCode.INTERRUPTED), "interrupted while the branches were tried");
     }
@@ -152,7 +152,7 @@ final class TransactionRun implements OpenRun {
         if (wasInterrupted()) {
             var unusedFlag = Thread.interrupted(); // it is reported at the end
         }
-        Verdict proposed;
+        ProposedDecision proposed;
         try {
             proposed = phase.verdict();
         } catch (InterruptedException e) {

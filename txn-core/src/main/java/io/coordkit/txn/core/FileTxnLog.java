@@ -4,9 +4,9 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.core.internal.Claim;
 import io.coordkit.txn.core.internal.DecisionLimit;
 import io.coordkit.txn.core.internal.LogArguments;
+import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.core.internal.files.DirectoryDisk;
 import io.coordkit.txn.core.internal.files.LogClock;
 import io.coordkit.txn.core.internal.files.LogDisk;
@@ -245,15 +245,15 @@ public final class FileTxnLog implements TxnLog {
 
     @Override
     public List<TxnRecord> claim(String coordinator, int limit) {
-        return claim(Claim.ofAll(coordinator), limit);
+        return claim(TakeoverClaim.ofAll(coordinator), limit);
     }
 
     @Override
     public List<TxnRecord> claim(String coordinator, String kind, Predicate<TxnRecord> withoutKind, int limit) {
-        return claim(new Claim(coordinator, kind, withoutKind), limit);
+        return claim(new TakeoverClaim(coordinator, kind, withoutKind), limit);
     }
 
-    private List<TxnRecord> claim(Claim claim, int limit) {
+    private List<TxnRecord> claim(TakeoverClaim claim, int limit) {
         LogArguments.limit(limit);
         return ask("claim of abandoned transactions", () -> transactions.claim(claim, limit));
     }

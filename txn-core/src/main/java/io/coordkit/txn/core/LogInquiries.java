@@ -1,7 +1,7 @@
 package io.coordkit.txn.core;
 
 import io.coordkit.internal.Threads;
-import io.coordkit.txn.core.internal.Divergences;
+import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -86,7 +86,7 @@ public final class LogInquiries implements InquiryEndpoint {
         InquiryReply answer = log.resolve(abort)
                 .map(transaction -> InquiryReply.to(inquiry, transaction))
                 .orElseGet(InquiryReply.Undecided::new);
-        Divergences.check(log, inquiry, answer);
+        DivergedBranches.check(log, inquiry, answer);
         return answer;
     }
 

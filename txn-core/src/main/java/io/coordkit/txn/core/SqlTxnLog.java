@@ -3,18 +3,18 @@ package io.coordkit.txn.core;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.core.internal.Claim;
 import io.coordkit.txn.core.internal.DecisionLimit;
 import io.coordkit.txn.core.internal.LogArguments;
 import io.coordkit.txn.core.internal.LogRules;
+import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.core.internal.sql.FactColumns;
 import io.coordkit.txn.core.internal.sql.LeaseTable;
 import io.coordkit.txn.core.internal.sql.LogDatabase;
@@ -103,9 +103,9 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     private static TransactionalLog open(DataSource dataSource, Optional<String> schema) {
         SqlClient client = new SqlClient(dataSource, "The database of the transaction log");
         return client.start(schema, (session, tables) -> {
-            Tables.requireEmptyTexts(session);
-            Table log = tables.ensure(session, LogTable.NAME, SqlTxnLog.class);
-            Table leases = tables.ensure(session, LeaseTable.NAME, SqlTxnLog.class);
+            TableCatalog.requireEmptyTexts(session);
+            QualifiedTable log = tables.ensure(session, LogTable.NAME, SqlTxnLog.class);
+            QualifiedTable leases = tables.ensure(session, LeaseTable.NAME, SqlTxnLog.class);
             boolean hasFacts = FactColumns.ensure(session, log, SqlTxnLog.class);
             Dialect dialect = session.dialect();
             Dialect.SizeLimit largest = dialect.largestValue(session);
@@ -206,11 +206,13 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             try {
                 return decision.get();
             } catch (TxnException e) {
-                boolean exceeded = !(e instanceof WorkFailedException) && Failure.of(e) == Failure.TOO_LARGE;
+                boolean exceeded =
+                        !(e instanceof WorkFailedException) && SqlFailureKind.of(e) == SqlFailureKind.TOO_LARGE;
                 if (proposal.branches().isEmpty() || !exceeded) {
                     throw e;
                 }
-                tooLarge = Optional.of("its branches are too large for the log's database: " + Failure.reason(e));
+                tooLarge =
+                        Optional.of("its branches are too large for the log's database: " + SqlFailureKind.reason(e));
             }
         }
         DecisionLimit.Replacement replacement = DecisionLimit.replace(proposal, facts, tooLarge.get());
@@ -303,15 +305,15 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
 
     @Override
     public List<TxnRecord> claim(String coordinator, int limit) {
-        return claim(Claim.ofAll(coordinator), limit);
+        return claim(TakeoverClaim.ofAll(coordinator), limit);
     }
 
     @Override
     public List<TxnRecord> claim(String coordinator, String kind, Predicate<TxnRecord> withoutKind, int limit) {
-        return claim(new Claim(coordinator, kind, withoutKind), limit);
+        return claim(new TakeoverClaim(coordinator, kind, withoutKind), limit);
     }
 
-    private List<TxnRecord> claim(Claim claim, int limit) {
+    private List<TxnRecord> claim(TakeoverClaim claim, int limit) {
         LogArguments.limit(limit);
         return new SqlClaims(database, table, leases, claim).next(limit);
     }

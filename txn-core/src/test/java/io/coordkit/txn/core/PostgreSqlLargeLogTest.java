@@ -2,9 +2,9 @@ package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.core.internal.sql.LogTable;
 import java.sql.Connection;
@@ -29,9 +29,9 @@ class PostgreSqlLargeLogTest {
     PostgreSqlLargeLogTest() throws SQLException {
         log = new LogTable(
                 sql.dialect(),
-                Tables.of(sql, Optional.empty()).ensure(sql, LogTable.NAME, SqlTxnLog.class),
+                TableCatalog.of(sql, Optional.empty()).ensure(sql, LogTable.NAME, SqlTxnLog.class),
                 true,
-                Setting.NONE);
+                StatementSetting.NONE);
         sql.update("ALTER TABLE coordkit_txn_log SET (autovacuum_enabled = false)");
         sql.update("INSERT INTO coordkit_txn_log SELECT n, 2, 3 + n % 3 / 2, 1, 'first/1', '',"
                 + " CASE WHEN n % 4 > 0 THEN n ELSE " + sql.dialect().nowMillis()

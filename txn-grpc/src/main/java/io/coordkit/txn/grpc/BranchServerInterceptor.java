@@ -26,7 +26,7 @@ final class BranchServerInterceptor implements ServerInterceptor {
             call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()).withCause(e), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        Context context = Traces.received(metadata).withValue(HEADERS, headers);
+        Context context = TraceHeaders.received(metadata).withValue(HEADERS, headers);
         return Contexts.interceptCall(context, call, metadata, next);
     }
 }

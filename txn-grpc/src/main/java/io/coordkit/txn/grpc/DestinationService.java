@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** The gRPC service that passes each message to the destination that it names. Never blocks. Thread-safe. */
 final class DestinationService extends MessageDestinationGrpc.MessageDestinationImplBase {
-    private final Replies replies = new Replies("destination", "Its sender repeats it");
+    private final ServerReplies replies = new ServerReplies("destination", "Its sender repeats it");
     private final ServedDestinations destinations;
 
     DestinationService(Map<String, ? extends Destination> destinations) {
@@ -31,9 +31,9 @@ final class DestinationService extends MessageDestinationGrpc.MessageDestination
                             key,
                             request.getContent().toByteArray())
                     .withAttempt(request.getAttempt())
-                    .withTraceparent(Traces.ofClient());
+                    .withTraceparent(TraceHeaders.ofClient());
         } catch (IllegalArgumentException e) {
-            answer.onError(Replies.malformed(e));
+            answer.onError(ServerReplies.malformed(e));
             return;
         }
         destinations
@@ -43,7 +43,7 @@ final class DestinationService extends MessageDestinationGrpc.MessageDestination
                                 Status.NOT_FOUND.withDescription(reason).asException()),
                         () -> replies.send(
                                 message,
-                                destinations.deliver(message, Traces.context(message.id())),
+                                destinations.deliver(message, TraceHeaders.context(message.id())),
                                 answer,
                                 delivered -> new BranchReply.Done(),
                                 delivered -> DeliveryAck.newBuilder()

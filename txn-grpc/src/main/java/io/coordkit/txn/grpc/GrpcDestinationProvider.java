@@ -22,14 +22,14 @@ public final class GrpcDestinationProvider implements DestinationProvider {
 
     @Override
     public DestinationProvider.Remote open(URI uri, Settings settings, Duration callTimeout) {
-        return GrpcMessages.destination(Link.open(uri, settings, CallLimit.atLeast(callTimeout)));
+        return GrpcMessages.destination(ServiceChannel.open(uri, settings, CallLimit.atLeast(callTimeout)));
     }
 
     @Override
     public Optional<DestinationProvider.Remote> using(Object client, Settings settings, Duration callTimeout) {
         return client instanceof Channel channel
-                ? Optional.of(GrpcMessages.destination(
-                        Link.given(channel, GrpcEndpointProvider.access(settings), CallLimit.atLeast(callTimeout))))
+                ? Optional.of(GrpcMessages.destination(ServiceChannel.given(
+                        channel, GrpcEndpointProvider.access(settings), CallLimit.atLeast(callTimeout))))
                 : Optional.empty();
     }
 }

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class GrpcEndpoint implements BranchEndpoint {
     private final ParticipantFutureStub stub;
-    private final Reconnect reconnect;
+    private final EarlyReconnect reconnect;
     private final CallLimit limit;
     private final boolean mayBlock;
     private final Runnable onClose;
@@ -38,7 +38,7 @@ final class GrpcEndpoint implements BranchEndpoint {
     private GrpcEndpoint(Channel channel, Access access, CallLimit limit, boolean mayBlock, Runnable onClose) {
         this.stub = ParticipantGrpc.newFutureStub(SecretHeader.on(channel, access))
                 .withInterceptors(new BranchClientInterceptor());
-        this.reconnect = new Reconnect(channel, System::nanoTime);
+        this.reconnect = new EarlyReconnect(channel, System::nanoTime);
         this.limit = limit;
         this.mayBlock = mayBlock;
         this.onClose = onClose;
@@ -64,7 +64,7 @@ final class GrpcEndpoint implements BranchEndpoint {
             case CONFIRM -> stubFor(call).confirm(request(call));
             case CANCEL -> stubFor(call).cancel(request(call));
         });
-        return Answers.of(reconnect, ack, Acks::fromBranchAck, Refusals::fromFailure);
+        return ClientStages.of(reconnect, ack, AckMessages::fromBranchAck, RefusalStatuses::fromFailure);
     }
 
     @Override
@@ -75,12 +75,12 @@ final class GrpcEndpoint implements BranchEndpoint {
         reconnect.begin();
         ListenableFuture<TryAck> ack =
                 RootContext.call(() -> stubFor(call).withWaitForReady().tryForResult(request(call)));
-        return Answers.of(
+        return ClientStages.of(
                 reconnect,
                 ack,
-                Acks::fromTryAck,
-                failure -> Refusals.fromFailure(failure)
-                        .or(() -> Refusals.withoutResults(failure))
+                AckMessages::fromTryAck,
+                failure -> RefusalStatuses.fromFailure(failure)
+                        .or(() -> RefusalStatuses.withoutResults(failure))
                         .map(TryReply::of));
     }
 

@@ -7,7 +7,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.internal.tls.TlsFiles;
-import io.coordkit.txn.internal.Transport;
+import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.Inquiry;
@@ -51,7 +51,7 @@ import java.util.regex.Pattern;
  *   <li>{@code certificate} and {@code key}: for TLS, PEM files with the client's certificate and its key
  * </ul>
  */
-public final class GrpcEndpointProvider implements BranchEndpointProvider, Transport {
+public final class GrpcEndpointProvider implements BranchEndpointProvider, TransportProvider {
     private static final String ENCRYPTED = "grpcs";
     private static final Pattern OLDER_KEY = Pattern.compile("BEGIN [A-Z]+ PRIVATE KEY");
     private static final String FORMS = "grpc://host:port, grpcs://host:port for TLS, or either scheme with a target of"

@@ -35,7 +35,7 @@ public final class GrpcInquiries {
     public static InquiryEndpoint endpoint(Channel channel, Access access) {
         GeneratedCode.load();
         return new GrpcInquiryEndpoint(
-                SecretHeader.on(channel, access), new Reconnect(channel, System::nanoTime), TIMEOUT);
+                SecretHeader.on(channel, access), new EarlyReconnect(channel, System::nanoTime), TIMEOUT);
     }
 
     /**

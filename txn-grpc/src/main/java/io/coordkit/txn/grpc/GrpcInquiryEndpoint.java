@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /** Asks a transaction log in another process for outcomes, through a gRPC channel. Thread-safe. */
 final class GrpcInquiryEndpoint implements InquiryEndpoint {
     private final OutcomesFutureStub stub;
-    private final Reconnect reconnect;
+    private final EarlyReconnect reconnect;
     private final Duration timeout;
 
-    GrpcInquiryEndpoint(Channel channel, Reconnect reconnect, Duration timeout) {
+    GrpcInquiryEndpoint(Channel channel, EarlyReconnect reconnect, Duration timeout) {
         this.stub = OutcomesGrpc.newFutureStub(channel);
         this.reconnect = reconnect;
         this.timeout = timeout;
@@ -53,7 +53,7 @@ final class GrpcInquiryEndpoint implements InquiryEndpoint {
     }
 
     /** Passes on the log's answer, or the failure of the gRPC call. */
-    private record Completion(CompletableFuture<InquiryReply> reply, Reconnect reconnect)
+    private record Completion(CompletableFuture<InquiryReply> reply, EarlyReconnect reconnect)
             implements FutureCallback<OutcomeAnswer> {
         @Override
         public void onSuccess(@Nullable OutcomeAnswer answer) {

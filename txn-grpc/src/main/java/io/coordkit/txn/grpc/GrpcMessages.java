@@ -34,19 +34,19 @@ public final class GrpcMessages {
      * waits, and at least 5 s. The caller closes the channel.
      */
     public static Destination destination(Channel channel, Access access) {
-        return destination(Link.given(channel, access, GrpcParticipants.DEFAULT_LIMIT));
+        return destination(ServiceChannel.given(channel, access, GrpcParticipants.DEFAULT_LIMIT));
     }
 
     /** As {@link #destination(Channel, Access)}, with a fixed timeout of 10 ms to 10 minutes. */
     public static Destination destination(Channel channel, Access access, Duration callTimeout) {
-        return destination(Link.given(channel, access, GrpcParticipants.checked(callTimeout)));
+        return destination(ServiceChannel.given(channel, access, GrpcParticipants.checked(callTimeout)));
     }
 
-    static DestinationProvider.Remote destination(Link link) {
+    static DestinationProvider.Remote destination(ServiceChannel link) {
         return new RemoteDestination(message -> send(link, message), link::close);
     }
 
-    private static CompletionStage<DeliveryAck> send(Link link, Message message) {
+    private static CompletionStage<DeliveryAck> send(ServiceChannel link, Message message) {
         Delivery request = Delivery.newBuilder()
                 .setDestination(message.destination())
                 .setId(message.id())
@@ -72,6 +72,6 @@ public final class GrpcMessages {
      */
     public static BindableService service(Map<String, ? extends Destination> destinations, Access access) {
         GeneratedCode.load();
-        return SecretHeader.before(Traces.before(new DestinationService(destinations)), access);
+        return SecretHeader.before(TraceHeaders.before(new DestinationService(destinations)), access);
     }
 }

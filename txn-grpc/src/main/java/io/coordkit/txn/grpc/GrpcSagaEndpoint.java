@@ -1,8 +1,8 @@
 package io.coordkit.txn.grpc;
 
 import com.google.protobuf.ByteString;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.internal.LogContext;
-import io.coordkit.internal.Stages;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Payload;
@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
 
 /** Calls the participants of sagas through a gRPC channel. Thread-safe. */
 final class GrpcSagaEndpoint implements SagaEndpoint {
-    private final Link link;
+    private final ServiceChannel link;
 
-    GrpcSagaEndpoint(Link link) {
+    GrpcSagaEndpoint(ServiceChannel link) {
         this.link = link;
     }
 
@@ -31,7 +31,7 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
-        return Stages.map(step(SagaParticipantGrpc.getCompensateMethod(), call), TryReply::reply);
+        return CancellableStages.map(step(SagaParticipantGrpc.getCompensateMethod(), call), TryReply::reply);
     }
 
     private CompletionStage<TryReply> step(MethodDescriptor<SagaStepRequest, SagaStepAck> method, SagaCall call) {
@@ -53,7 +53,7 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                 ack -> ack.hasResult()
                         ? TryReply.done(Payload.of(ack.getResult().toByteArray()))
                         : TryReply.of(new BranchReply.Done()),
-                failure -> Refusals.fromFailure(failure).map(TryReply::of),
+                failure -> RefusalStatuses.fromFailure(failure).map(TryReply::of),
                 OptionalHeaders.sending(OptionalHeaders.REPEAT, call.isRepeat() ? "1" : ""));
     }
 
@@ -69,7 +69,7 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                 LogContext.currentTrace(),
                 ack -> ack.getRuns() == request.getRunsCount(),
                 ack -> new BranchReply.Done(),
-                Refusals::fromFailure);
+                RefusalStatuses::fromFailure);
     }
 
     @Override

@@ -23,14 +23,14 @@ public final class GrpcSagaEndpointProvider implements SagaEndpointProvider {
 
     @Override
     public SagaEndpoint openForSagas(URI uri, Settings settings, Duration callTimeout) {
-        return new GrpcSagaEndpoint(Link.open(uri, settings, CallLimit.atLeast(callTimeout)));
+        return new GrpcSagaEndpoint(ServiceChannel.open(uri, settings, CallLimit.atLeast(callTimeout)));
     }
 
     @Override
     public Optional<SagaEndpoint> usingForSagas(Object client, Settings settings, Duration callTimeout) {
         return client instanceof Channel channel
-                ? Optional.of(new GrpcSagaEndpoint(
-                        Link.given(channel, GrpcEndpointProvider.access(settings), CallLimit.atLeast(callTimeout))))
+                ? Optional.of(new GrpcSagaEndpoint(ServiceChannel.given(
+                        channel, GrpcEndpointProvider.access(settings), CallLimit.atLeast(callTimeout))))
                 : Optional.empty();
     }
 }

@@ -26,12 +26,12 @@ public final class GrpcSagas {
      * at least 5 s. The caller closes the channel.
      */
     public static SagaEndpoint endpoint(Channel channel, Access access) {
-        return new GrpcSagaEndpoint(Link.given(channel, access, GrpcParticipants.DEFAULT_LIMIT));
+        return new GrpcSagaEndpoint(ServiceChannel.given(channel, access, GrpcParticipants.DEFAULT_LIMIT));
     }
 
     /** As {@link #endpoint(Channel, Access)}, with a fixed timeout of 10 ms to 10 minutes. */
     public static SagaEndpoint endpoint(Channel channel, Access access, Duration callTimeout) {
-        return new GrpcSagaEndpoint(Link.given(channel, access, GrpcParticipants.checked(callTimeout)));
+        return new GrpcSagaEndpoint(ServiceChannel.given(channel, access, GrpcParticipants.checked(callTimeout)));
     }
 
     /**
@@ -41,6 +41,6 @@ public final class GrpcSagas {
      */
     public static BindableService service(Map<String, ? extends SagaEndpoint> participants, Access access) {
         GeneratedCode.load();
-        return SecretHeader.before(Traces.before(OptionalHeaders.before(new SagaService(participants))), access);
+        return SecretHeader.before(TraceHeaders.before(OptionalHeaders.before(new SagaService(participants))), access);
     }
 }

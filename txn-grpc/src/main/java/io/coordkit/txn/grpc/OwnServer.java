@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.internal.tls.TlsFiles;
-import io.coordkit.txn.internal.Transport;
+import io.coordkit.txn.internal.TransportProvider;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
@@ -23,8 +23,8 @@ final class OwnServer {
     private OwnServer() {}
 
     /** The services pass all work that may block to other threads, so the server needs no threads of its own. */
-    static Transport.Server start(Transport.Listening listening, Access access, Transport.Served served)
-            throws IOException {
+    static TransportProvider.Server start(
+            TransportProvider.Listening listening, Access access, TransportProvider.Served served) throws IOException {
         Server server = VersionConflict.explaining(
                 () -> NettyServerBuilder.forAddress(listening.address(), credentials(listening.tls()))
                         .directExecutor()
@@ -43,7 +43,7 @@ final class OwnServer {
         Thread alive = Threads.ofOpener().create("coordkit-grpc-server", () -> await(server, Long.MAX_VALUE));
         alive.setDaemon(false);
         alive.start();
-        return new Transport.Server(server.getPort(), () -> await(server.shutdownNow(), STOP_SECONDS));
+        return new TransportProvider.Server(server.getPort(), () -> await(server.shutdownNow(), STOP_SECONDS));
     }
 
     private static void await(Server server, long seconds) {
@@ -54,7 +54,7 @@ final class OwnServer {
         }
     }
 
-    private static ServerCredentials credentials(Transport.@Nullable Tls files) {
+    private static ServerCredentials credentials(TransportProvider.@Nullable Tls files) {
         if (files == null) {
             return InsecureServerCredentials.create();
         }

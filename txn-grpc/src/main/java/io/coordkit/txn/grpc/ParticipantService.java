@@ -22,7 +22,7 @@ import java.util.function.Function;
  * answer on threads of their own. Thread-safe.
  */
 final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
-    private final Replies replies = new Replies("participant", "Its coordinator repeats the call");
+    private final ServerReplies replies = new ServerReplies("participant", "Its coordinator repeats the call");
     private final Map<String, BranchEndpoint> participants;
 
     ParticipantService(Map<String, BranchEndpoint> participants) {
@@ -56,11 +56,11 @@ final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
 
     @Override
     public void tryForResult(BranchRequest request, StreamObserver<TryAck> answer) {
-        serve(Operation.TRY, request, answer, BranchEndpoint::tryForResult, TryReply::reply, Acks::toTryAck);
+        serve(Operation.TRY, request, answer, BranchEndpoint::tryForResult, TryReply::reply, AckMessages::toTryAck);
     }
 
     private void serve(Operation operation, BranchRequest request, StreamObserver<BranchAck> answer) {
-        serve(operation, request, answer, BranchEndpoint::call, reply -> reply, Acks::toBranchAck);
+        serve(operation, request, answer, BranchEndpoint::call, reply -> reply, AckMessages::toBranchAck);
     }
 
     /**
@@ -76,19 +76,19 @@ final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
             Function<R, A> ack) {
         BranchEndpoint endpoint = participants.get(request.getParticipant());
         if (endpoint == null) {
-            answer.onError(Replies.unknown(request.getParticipant(), participants));
+            answer.onError(ServerReplies.unknown(request.getParticipant(), participants));
             return;
         }
         BranchCall call;
         try {
             call = toCall(operation, request);
         } catch (IllegalArgumentException e) {
-            answer.onError(Replies.malformed(e));
+            answer.onError(ServerReplies.malformed(e));
             return;
         }
         replies.send(
                 call,
-                Traces.context(call.gid()).call(() -> ServedCalls.serve(() -> method.apply(endpoint, call))),
+                TraceHeaders.context(call.gid()).call(() -> ServedCalls.serve(() -> method.apply(endpoint, call))),
                 answer,
                 vote,
                 ack);

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /** The gRPC service that passes each call of a saga to the participant that the call names. Thread-safe. */
 final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
-    private final Replies replies = new Replies("participant", "Its saga repeats the call");
+    private final ServerReplies replies = new ServerReplies("participant", "Its saga repeats the call");
     private final Map<String, SagaEndpoint> participants;
 
     SagaService(Map<String, ? extends SagaEndpoint> participants) {
@@ -55,7 +55,7 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
                     .withRepeat(OptionalHeaders.received(OptionalHeaders.REPEAT).equals("1"))
                     .withForwardOnly(request.getForwardOnly());
         } catch (IllegalArgumentException e) {
-            answer.onError(Replies.malformed(e));
+            answer.onError(ServerReplies.malformed(e));
             return;
         }
         serve(call, call.participant(), call.sagaId(), answer, endpoint -> method.apply(endpoint, call), reply -> {
@@ -74,7 +74,7 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
             participant = TxnNames.participant(request.getParticipant());
             runs = SagaCall.checkRuns(request.getRunsList());
         } catch (IllegalArgumentException e) {
-            answer.onError(Replies.malformed(e));
+            answer.onError(ServerReplies.malformed(e));
             return;
         }
         serve(
@@ -95,10 +95,10 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
             Function<TryReply, A> ack) {
         SagaEndpoint endpoint = participants.get(participant);
         if (endpoint == null) {
-            answer.onError(Replies.unknown(participant, participants));
+            answer.onError(ServerReplies.unknown(participant, participants));
             return;
         }
-        CompletionStage<TryReply> reply = Traces.context(sagaId).call(() -> method.apply(endpoint));
+        CompletionStage<TryReply> reply = TraceHeaders.context(sagaId).call(() -> method.apply(endpoint));
         replies.send(call, reply, answer, TryReply::reply, ack);
     }
 }

@@ -137,11 +137,11 @@ class GrpcResultsTest {
     void methodAndFields_haveTheseNamesAndNumbers() {
         assertThat(ParticipantGrpc.getTryForResultMethod().getFullMethodName())
                 .isEqualTo("coordkit.txn.v1.Participant/TryForResult");
-        assertThat(Acks.toTryAck(TryReply.done(Payload.of(new byte[0]))).toByteArray())
+        assertThat(AckMessages.toTryAck(TryReply.done(Payload.of(new byte[0]))).toByteArray())
                 .containsExactly(1 << 3 | 2, 0);
-        assertThat(Acks.toTryAck(TryReply.of(new BranchReply.ReadOnly())).toByteArray())
+        assertThat(AckMessages.toTryAck(TryReply.of(new BranchReply.ReadOnly())).toByteArray())
                 .containsExactly(2 << 3, 1);
-        assertThat(Acks.toTryAck(TryReply.of(new BranchReply.Done())).toByteArray())
+        assertThat(AckMessages.toTryAck(TryReply.of(new BranchReply.Done())).toByteArray())
                 .isEmpty();
     }
 

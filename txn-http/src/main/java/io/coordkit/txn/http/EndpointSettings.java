@@ -23,17 +23,17 @@ final class EndpointSettings {
     }
 
     /** Reads the settings for TLS only if they have an effect. Otherwise, they are reported as unused. */
-    static Clients clients(URI url, Settings settings, HttpAccess access, Duration timeout) {
+    static HttpClientSource clients(URI url, Settings settings, HttpAccess access, Duration timeout) {
         Optional<String> name = settings.text("http-client");
         if (name.isEmpty()) {
-            return Clients.own("https".equalsIgnoreCase(url.getScheme()) ? tls(settings) : null, timeout);
+            return HttpClientSource.own("https".equalsIgnoreCase(url.getScheme()) ? tls(settings) : null, timeout);
         }
         if (!(settings.client(name.get()).orElse(null) instanceof HttpClient client)) {
             throw new ConfigurationException(
                     settings.fullKey("http-client") + " must be app: and the name of a java.net.http.HttpClient");
         }
         try {
-            return Clients.given(client, access);
+            return HttpClientSource.given(client, access);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(settings.fullKey("http-client") + ": " + e.getMessage(), e);
         }

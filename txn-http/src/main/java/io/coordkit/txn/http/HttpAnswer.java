@@ -44,26 +44,28 @@ public final class HttpAnswer {
     static HttpAnswer vote(TryReply reply) {
         if (reply.reply() instanceof BranchReply.Refused refused) {
             HttpAnswer answer = of(AnswerKind.REFUSED, refused.reason())
-                    .with(Wire.REFUSAL, refused.code().name());
-            return refused.businessCode().isEmpty() ? answer : answer.with(Wire.BUSINESS_CODE, refused.businessCode());
+                    .with(HttpProtocol.REFUSAL, refused.code().name());
+            return refused.businessCode().isEmpty()
+                    ? answer
+                    : answer.with(HttpProtocol.BUSINESS_CODE, refused.businessCode());
         }
         if (reply.reply() instanceof BranchReply.ReadOnly) {
             return of(AnswerKind.READ_ONLY, "");
         }
         return reply.result()
-                .map(result -> of(AnswerKind.DONE.status, AnswerKind.DONE, Wire.BYTES, result.toByteArray())
-                        .with(Wire.RESULT_LENGTH, Integer.toString(result.size())))
+                .map(result -> of(AnswerKind.DONE.status, AnswerKind.DONE, HttpProtocol.BYTES, result.toByteArray())
+                        .with(HttpProtocol.RESULT_LENGTH, Integer.toString(result.size())))
                 .orElseGet(HttpAnswer::done);
     }
 
     static HttpAnswer to(Inquiry inquiry, InquiryReply reply) {
         HttpAnswer answer = of(AnswerKind.UNDECIDED, "");
         if (reply instanceof InquiryReply.Confirm confirm) {
-            answer = of(AnswerKind.CONFIRM, "").with(Wire.EPOCH, Long.toString(confirm.epoch()));
+            answer = of(AnswerKind.CONFIRM, "").with(HttpProtocol.EPOCH, Long.toString(confirm.epoch()));
         } else if (reply instanceof InquiryReply.Cancel cancel) {
-            answer = of(AnswerKind.CANCEL, cancel.reason()).with(Wire.EPOCH, Long.toString(cancel.epoch()));
+            answer = of(AnswerKind.CANCEL, cancel.reason()).with(HttpProtocol.EPOCH, Long.toString(cancel.epoch()));
         }
-        return answer.about(inquiry.gid(), inquiry.branch(), Wire.INQUIRE);
+        return answer.about(inquiry.gid(), inquiry.branch(), HttpProtocol.INQUIRE);
     }
 
     static HttpAnswer done() {
@@ -75,7 +77,7 @@ public final class HttpAnswer {
     }
 
     HttpAnswer about(BranchCall call) {
-        return about(call.gid(), call.branch(), Wire.name(call.operation()));
+        return about(call.gid(), call.branch(), HttpProtocol.name(call.operation()));
     }
 
     static HttpAnswer error(int status, String explanation) {
@@ -87,18 +89,25 @@ public final class HttpAnswer {
     }
 
     private static HttpAnswer of(int status, AnswerKind kind, String text) {
-        return of(status, kind, "text/plain;charset=utf-8", Wire.cut(text).getBytes(UTF_8));
+        return of(
+                status, kind, "text/plain;charset=utf-8", HttpProtocol.cut(text).getBytes(UTF_8));
     }
 
     private static HttpAnswer of(int status, AnswerKind kind, String type, byte[] body) {
         return new HttpAnswer(
                 status,
-                Map.of(Wire.ANSWER, Wire.name(kind), Wire.CONTENT_TYPE, type, "cache-control", "no-store"),
+                Map.of(
+                        HttpProtocol.ANSWER,
+                        HttpProtocol.name(kind),
+                        HttpProtocol.CONTENT_TYPE,
+                        type,
+                        "cache-control",
+                        "no-store"),
                 body);
     }
 
     private HttpAnswer about(String gid, String branch, String operation) {
-        return with(Wire.GID, gid).with(Wire.BRANCH, branch).with(Wire.OPERATION, operation);
+        return with(HttpProtocol.GID, gid).with(HttpProtocol.BRANCH, branch).with(HttpProtocol.OPERATION, operation);
     }
 
     HttpAnswer with(String name, String value) {
@@ -109,6 +118,6 @@ public final class HttpAnswer {
 
     @Override
     public String toString() {
-        return "HttpAnswer[" + status + " " + headers.get(Wire.ANSWER) + ", " + body.length + " bytes]";
+        return "HttpAnswer[" + status + " " + headers.get(HttpProtocol.ANSWER) + ", " + body.length + " bytes]";
     }
 }

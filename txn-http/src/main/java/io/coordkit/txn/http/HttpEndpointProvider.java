@@ -2,7 +2,7 @@ package io.coordkit.txn.http;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.txn.internal.Transport;
+import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -17,7 +17,7 @@ import java.util.Set;
  * Connects coordinators to participants whose URI begins with {@code http://} or {@code https://}. See
  * {@link HttpEndpoints} for the settings and the promises.
  */
-public final class HttpEndpointProvider implements BranchEndpointProvider, Transport {
+public final class HttpEndpointProvider implements BranchEndpointProvider, TransportProvider {
 
     /** Called by {@link java.util.ServiceLoader}. */
     public HttpEndpointProvider() {}

@@ -3,7 +3,7 @@ package io.coordkit.txn.http;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.Stages;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -84,9 +84,10 @@ public final class HttpEndpoints {
         return destination(sender(url, access, client, callTimeout));
     }
 
-    static DestinationProvider.Remote destination(Sender sender) {
+    static DestinationProvider.Remote destination(RequestSender sender) {
         return new RemoteDestination(
-                message -> Stages.map(sender.send(Requests.delivery(message)), ReceivedAnswer::toDelivery),
+                message ->
+                        CancellableStages.map(sender.send(RequestWriter.delivery(message)), ReceivedAnswer::toDelivery),
                 sender::close);
     }
 
@@ -102,8 +103,8 @@ public final class HttpEndpoints {
      * @throws IllegalArgumentException if the client is not allowed
      */
     public static InquiryEndpoint inquiries(URI url, HttpAccess access, HttpClient client) {
-        return new RemoteLog(
-                new Sender(checked(url), Clients.given(client, access), access, CallLimit.exactly(TIMEOUT)));
+        return new RemoteLog(new RequestSender(
+                checked(url), HttpClientSource.given(client, access), access, CallLimit.exactly(TIMEOUT)));
     }
 
     /** Returns an endpoint that asks for outcomes as the settings say. An inquiry times out after 5 s. */
@@ -111,25 +112,26 @@ public final class HttpEndpoints {
         return new RemoteLog(sender(url, settings, TIMEOUT));
     }
 
-    private static Sender sender(URI url, HttpAccess access) {
-        return new Sender(checked(url), Clients.own(null, TIMEOUT), access, CallLimit.atLeast(TIMEOUT));
+    private static RequestSender sender(URI url, HttpAccess access) {
+        return new RequestSender(checked(url), HttpClientSource.own(null, TIMEOUT), access, CallLimit.atLeast(TIMEOUT));
     }
 
-    private static Sender sender(URI url, HttpAccess access, HttpClient client, Duration callTimeout) {
-        if (callTimeout.compareTo(SHORTEST_CALL) < 0 || callTimeout.compareTo(Wire.LONGEST_CALL) > 0) {
+    private static RequestSender sender(URI url, HttpAccess access, HttpClient client, Duration callTimeout) {
+        if (callTimeout.compareTo(SHORTEST_CALL) < 0 || callTimeout.compareTo(HttpProtocol.LONGEST_CALL) > 0) {
             throw new IllegalArgumentException("callTimeout must be between PT0.01S and PT10M, was " + callTimeout);
         }
-        return new Sender(checked(url), Clients.given(client, access), access, CallLimit.exactly(callTimeout));
+        return new RequestSender(
+                checked(url), HttpClientSource.given(client, access), access, CallLimit.exactly(callTimeout));
     }
 
-    static Sender sender(URI url, Settings settings, Duration timeout) {
+    static RequestSender sender(URI url, Settings settings, Duration timeout) {
         return sender(url, settings, CallLimit.exactly(timeout));
     }
 
-    static Sender sender(URI url, Settings settings, CallLimit limit) {
+    static RequestSender sender(URI url, Settings settings, CallLimit limit) {
         checked(url);
         HttpAccess access = EndpointSettings.access(settings);
-        return new Sender(url, EndpointSettings.clients(url, settings, access, limit.own()), access, limit);
+        return new RequestSender(url, EndpointSettings.clients(url, settings, access, limit.own()), access, limit);
     }
 
     /** The messages leave the URL out, because it may contain a secret. */

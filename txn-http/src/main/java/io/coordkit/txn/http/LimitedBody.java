@@ -23,8 +23,8 @@ final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
 
     LimitedBody(URI server, HttpHeaders headers) {
         this.server = server;
-        this.declaredTooLong =
-                Wire.isTooLong(headers.firstValue(Wire.CONTENT_LENGTH).orElse(null));
+        this.declaredTooLong = HttpProtocol.isTooLong(
+                headers.firstValue(HttpProtocol.CONTENT_LENGTH).orElse(null));
     }
 
     @Override
@@ -45,7 +45,7 @@ final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
     @Override
     public void onNext(List<ByteBuffer> buffers) {
         for (ByteBuffer buffer : buffers) {
-            if (buffer.remaining() > Wire.MAX_BODY - bytes.size()) {
+            if (buffer.remaining() > HttpProtocol.MAX_BODY - bytes.size()) {
                 giveUp();
                 return;
             }
@@ -57,7 +57,8 @@ final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
 
     private void giveUp() {
         body.completeExceptionally(new TxnException(
-                "The answer from " + server + " does not count: it has more than " + Wire.MAX_BODY + " bytes", null));
+                "The answer from " + server + " does not count: it has more than " + HttpProtocol.MAX_BODY + " bytes",
+                null));
         Objects.requireNonNull(subscription).cancel();
     }
 

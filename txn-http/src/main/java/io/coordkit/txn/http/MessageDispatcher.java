@@ -30,15 +30,15 @@ final class MessageDispatcher {
             return CompletableFuture.completedStage(HttpAnswer.error(404, unknown.get()));
         }
         LogContext context = request.context(message.id());
-        UnaryOperator<HttpAnswer> repeat =
-                answer -> answer.with(Wire.OPERATION, Wire.DELIVER).with(Wire.MESSAGE_ID, message.id());
+        UnaryOperator<HttpAnswer> repeat = answer ->
+                answer.with(HttpProtocol.OPERATION, HttpProtocol.DELIVER).with(HttpProtocol.MESSAGE_ID, message.id());
         return destinations
                 .deliver(message, context)
                 .thenApply(delivered -> repeat.apply(HttpAnswer.done()))
                 .exceptionally(failure -> {
-                    Throwable cause = Dispatcher.cause(failure);
+                    Throwable cause = BranchCallDispatcher.cause(failure);
                     context.run(() -> failures.report(message, cause));
-                    return Dispatcher.unanswered("destination", cause, repeat);
+                    return BranchCallDispatcher.unanswered("destination", cause, repeat);
                 });
     }
 }

@@ -22,11 +22,11 @@ import java.util.Arrays;
 final class ReceivedAnswer {
     private final URI server;
     private final SharedSecrets secrets;
-    private final Message request;
+    private final HttpMessage request;
     private final int status;
-    private final Message answer;
+    private final HttpMessage answer;
 
-    ReceivedAnswer(URI server, SharedSecrets secrets, Message request, int status, Message answer) {
+    ReceivedAnswer(URI server, SharedSecrets secrets, HttpMessage request, int status, HttpMessage answer) {
         this.server = server;
         this.secrets = secrets;
         this.request = request;
@@ -37,19 +37,19 @@ final class ReceivedAnswer {
     TryReply toCall() {
         return switch (kind()) {
             case DONE ->
-                answer.headers().containsKey(Wire.RESULT_LENGTH)
+                answer.headers().containsKey(HttpProtocol.RESULT_LENGTH)
                         ? TryReply.done(result())
                         : TryReply.of(new BranchReply.Done());
             case READ_ONLY -> TryReply.of(new BranchReply.ReadOnly());
             case REFUSED -> TryReply.of(refusal());
             case BUSY -> throw new ParticipantBusyException("The participant at " + server + " is busy", null);
-            default -> throw unknown("its " + Wire.ANSWER + " does not fit a call");
+            default -> throw unknown("its " + HttpProtocol.ANSWER + " does not fit a call");
         };
     }
 
     TryReply toSagaCall() {
         if (kind() == AnswerKind.READ_ONLY) {
-            throw unknown("its " + Wire.ANSWER + " does not fit the call of a saga");
+            throw unknown("its " + HttpProtocol.ANSWER + " does not fit the call of a saga");
         }
         return toCall();
     }
@@ -59,7 +59,7 @@ final class ReceivedAnswer {
         return switch (kind()) {
             case DONE -> this;
             case BUSY -> throw new ParticipantBusyException("The destination at " + server + " is busy", null);
-            default -> throw unknown("its " + Wire.ANSWER + " does not fit a message");
+            default -> throw unknown("its " + HttpProtocol.ANSWER + " does not fit a message");
         };
     }
 
@@ -68,29 +68,29 @@ final class ReceivedAnswer {
             case UNDECIDED -> new InquiryReply.Undecided();
             case CONFIRM -> new InquiryReply.Confirm(epoch());
             case CANCEL -> new InquiryReply.Cancel(epoch(), text());
-            default -> throw unknown("its " + Wire.ANSWER + " does not fit an inquiry");
+            default -> throw unknown("its " + HttpProtocol.ANSWER + " does not fit an inquiry");
         };
     }
 
     private AnswerKind kind() {
-        String marker = answer.header(Wire.ANSWER);
+        String marker = answer.header(HttpProtocol.ANSWER);
         if (marker.isEmpty()) {
-            throw unknown("it lacks the header " + Wire.ANSWER + ". "
+            throw unknown("it lacks the header " + HttpProtocol.ANSWER + ". "
                     + (status / 100 == 3
                             ? "Redirects are not followed: configure the final URL"
                             : "Check the URL, and the proxies and filters before the service"));
         }
         AnswerKind kind = Arrays.stream(AnswerKind.values())
-                .filter(each -> Wire.name(each).equals(marker))
+                .filter(each -> HttpProtocol.name(each).equals(marker))
                 .findFirst()
-                .orElseThrow(() -> unknown("this version does not know its " + Wire.ANSWER));
+                .orElseThrow(() -> unknown("this version does not know its " + HttpProtocol.ANSWER));
         if (kind == AnswerKind.ERROR) {
             throw new TxnException(server + " answered with status " + status + ": " + text(), null);
         }
         if (kind.status != status) {
             throw unknown("'" + marker + "' needs the status " + kind.status);
         }
-        for (String name : Wire.REPEATED) {
+        for (String name : HttpProtocol.REPEATED) {
             if (request.headers().containsKey(name) && !answer.header(name).equals(request.header(name))) {
                 throw unknown("it does not repeat the header " + name + " of the request");
             }
@@ -99,31 +99,31 @@ final class ReceivedAnswer {
     }
 
     private String text() {
-        return Wire.cut(secrets.hideIn(new String(answer.body(), UTF_8)));
+        return HttpProtocol.cut(secrets.hideIn(new String(answer.body(), UTF_8)));
     }
 
     private Payload result() {
-        if (!answer.header(Wire.RESULT_LENGTH).equals(Integer.toString(answer.body().length))) {
-            throw unknown("the length of its body is not that in " + Wire.RESULT_LENGTH);
+        if (!answer.header(HttpProtocol.RESULT_LENGTH).equals(Integer.toString(answer.body().length))) {
+            throw unknown("the length of its body is not that in " + HttpProtocol.RESULT_LENGTH);
         }
         return Payload.of(answer.body());
     }
 
     private BranchReply refusal() {
-        String businessCode = answer.header(Wire.BUSINESS_CODE);
+        String businessCode = answer.header(HttpProtocol.BUSINESS_CODE);
         return Arrays.stream(BranchReply.Code.values())
-                .filter(code -> code.name().equals(answer.header(Wire.REFUSAL)))
+                .filter(code -> code.name().equals(answer.header(HttpProtocol.REFUSAL)))
                 .map(code -> new BranchReply.Refused(code, text())
                         .withBusinessCode(TxnNames.isBusinessCode(businessCode) ? businessCode : ""))
                 .findFirst()
-                .orElseThrow(() -> unknown("this version does not know its " + Wire.REFUSAL));
+                .orElseThrow(() -> unknown("this version does not know its " + HttpProtocol.REFUSAL));
     }
 
     private long epoch() {
         try {
-            return Wire.positive(answer.header(Wire.EPOCH));
+            return HttpProtocol.positive(answer.header(HttpProtocol.EPOCH));
         } catch (IllegalArgumentException e) {
-            throw unknown("its " + Wire.EPOCH + " is missing or malformed");
+            throw unknown("its " + HttpProtocol.EPOCH + " is missing or malformed");
         }
     }
 

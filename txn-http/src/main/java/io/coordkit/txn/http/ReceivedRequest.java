@@ -31,43 +31,44 @@ final class ReceivedRequest {
     }
 
     String operation() {
-        return optional(Wire.OPERATION);
+        return optional(HttpProtocol.OPERATION);
     }
 
     Inquiry inquiry() {
         requireFormat();
-        Inquiry inquiry = new Inquiry(read(Wire.GID, TxnNames::gid), read(Wire.BRANCH, TxnNames::branch), origin());
-        String participant = optional(Wire.PARTICIPANT).isEmpty() ? "" : participant();
-        return optional(Wire.PAYLOAD_HASH).isEmpty()
+        Inquiry inquiry = new Inquiry(
+                read(HttpProtocol.GID, TxnNames::gid), read(HttpProtocol.BRANCH, TxnNames::branch), origin());
+        String participant = optional(HttpProtocol.PARTICIPANT).isEmpty() ? "" : participant();
+        return optional(HttpProtocol.PAYLOAD_HASH).isEmpty()
                 ? inquiry.about(participant, "")
-                : read(Wire.PAYLOAD_HASH, hash -> inquiry.about(participant, hash));
+                : read(HttpProtocol.PAYLOAD_HASH, hash -> inquiry.about(participant, hash));
     }
 
     BranchCall call(byte[] body) {
         requireWhole(body);
         return new BranchCall(
-                read(Wire.GID, TxnNames::gid),
-                read(Wire.BRANCH, TxnNames::branch),
+                read(HttpProtocol.GID, TxnNames::gid),
+                read(HttpProtocol.BRANCH, TxnNames::branch),
                 participant(),
-                read(Wire.OPERATION, ReceivedRequest::tccOperation),
+                read(HttpProtocol.OPERATION, ReceivedRequest::tccOperation),
                 attempt(),
                 origin(),
                 Payload.of(body),
-                optional(Wire.REASON).isEmpty() ? "" : read(Wire.REASON, ReceivedRequest::reason));
+                optional(HttpProtocol.REASON).isEmpty() ? "" : read(HttpProtocol.REASON, ReceivedRequest::reason));
     }
 
     SagaCall sagaCall(byte[] body) {
         requireWhole(body);
         return SagaCall.of(
-                        name(Wire.RUN),
-                        name(Wire.STEP),
-                        name(Wire.SAGA_ID),
-                        name(Wire.SAGA_NAME),
+                        name(HttpProtocol.RUN),
+                        name(HttpProtocol.STEP),
+                        name(HttpProtocol.SAGA_ID),
+                        name(HttpProtocol.SAGA_NAME),
                         participant(),
-                        read(Wire.SENT_AT, millis -> Instant.ofEpochMilli(Long.parseLong(millis))))
+                        read(HttpProtocol.SENT_AT, millis -> Instant.ofEpochMilli(Long.parseLong(millis))))
                 .withRequest(Payload.of(body))
-                .withRepeat(optional(Wire.REPEAT).equals("1"))
-                .withForwardOnly(optional(Wire.FORWARD_ONLY).equals("1"));
+                .withRepeat(optional(HttpProtocol.REPEAT).equals("1"))
+                .withForwardOnly(optional(HttpProtocol.FORWARD_ONLY).equals("1"));
     }
 
     List<String> endedRuns(byte[] body) {
@@ -77,14 +78,14 @@ final class ReceivedRequest {
 
     io.coordkit.outbox.Message delivery(byte[] body) {
         requireWhole(body);
-        String key = headers.apply(Wire.KEY) == null ? null : read(Wire.KEY, Wire::decode);
-        return io.coordkit.outbox.Message.of(name(Wire.MESSAGE_ID), name(Wire.DESTINATION), key, body)
+        String key = headers.apply(HttpProtocol.KEY) == null ? null : read(HttpProtocol.KEY, HttpProtocol::decode);
+        return io.coordkit.outbox.Message.of(name(HttpProtocol.MESSAGE_ID), name(HttpProtocol.DESTINATION), key, body)
                 .withAttempt(attempt())
-                .withTraceparent(optional(Wire.TRACEPARENT));
+                .withTraceparent(optional(HttpProtocol.TRACEPARENT));
     }
 
     String participant() {
-        return read(Wire.PARTICIPANT, TxnNames::participant);
+        return read(HttpProtocol.PARTICIPANT, TxnNames::participant);
     }
 
     private String name(String header) {
@@ -92,31 +93,33 @@ final class ReceivedRequest {
     }
 
     private int attempt() {
-        return read(Wire.ATTEMPT, value -> (int) Math.min(Wire.positive(value), Integer.MAX_VALUE));
+        return read(HttpProtocol.ATTEMPT, value -> (int) Math.min(HttpProtocol.positive(value), Integer.MAX_VALUE));
     }
 
     boolean wantsResult(BranchCall call) {
-        return call.operation() == Operation.TRY && optional(Wire.WANTS_RESULT).equals("1");
+        return call.operation() == Operation.TRY
+                && optional(HttpProtocol.WANTS_RESULT).equals("1");
     }
 
     /** The trace of this thread, if the application's own filters have set one. Otherwise, that of the sender. */
     LogContext context(String gid) {
         LogContext here = LogContext.here(gid);
-        return here.traceparent().isEmpty() ? new LogContext(gid, optional(Wire.TRACEPARENT)) : here;
+        return here.traceparent().isEmpty() ? new LogContext(gid, optional(HttpProtocol.TRACEPARENT)) : here;
     }
 
     private void requireWhole(byte[] body) {
         requireFormat();
-        if (read(Wire.PAYLOAD_LENGTH, Integer::parseInt) != body.length) {
-            throw new IllegalArgumentException("the body has " + body.length + " bytes, but the header "
-                    + Wire.PAYLOAD_LENGTH + " has another number. Let no proxy or filter change or consume the body");
+        if (read(HttpProtocol.PAYLOAD_LENGTH, Integer::parseInt) != body.length) {
+            throw new IllegalArgumentException(
+                    "the body has " + body.length + " bytes, but the header " + HttpProtocol.PAYLOAD_LENGTH
+                            + " has another number. Let no proxy or filter change or consume the body");
         }
     }
 
     private void requireFormat() {
-        read(Wire.FORMAT, format -> {
-            if (!format.equals(Wire.FORMAT_2)) {
-                throw new IllegalArgumentException("this version knows format " + Wire.FORMAT_2);
+        read(HttpProtocol.FORMAT, format -> {
+            if (!format.equals(HttpProtocol.FORMAT_2)) {
+                throw new IllegalArgumentException("this version knows format " + HttpProtocol.FORMAT_2);
             }
             return format;
         });
@@ -124,21 +127,21 @@ final class ReceivedRequest {
 
     private TxnOrigin origin() {
         return new TxnOrigin(
-                read(Wire.HOME, TxnNames::home),
-                read(Wire.COORDINATOR, TxnNames::coordinator),
-                read(Wire.EPOCH, Wire::positive),
-                read(Wire.DEADLINE, millis -> Instant.ofEpochMilli(Long.parseLong(millis))));
+                read(HttpProtocol.HOME, TxnNames::home),
+                read(HttpProtocol.COORDINATOR, TxnNames::coordinator),
+                read(HttpProtocol.EPOCH, HttpProtocol::positive),
+                read(HttpProtocol.DEADLINE, millis -> Instant.ofEpochMilli(Long.parseLong(millis))));
     }
 
     private static Operation tccOperation(String name) {
         return Arrays.stream(Operation.values())
-                .filter(operation -> Wire.name(operation).equals(name))
+                .filter(operation -> HttpProtocol.name(operation).equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("this version does not know that operation"));
     }
 
     private static String reason(String encoded) {
-        return Wire.cut(Wire.decode(encoded));
+        return HttpProtocol.cut(HttpProtocol.decode(encoded));
     }
 
     private String optional(String name) {

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.Stages;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
@@ -8,15 +8,15 @@ import java.util.concurrent.CompletionStage;
 
 /** Asks a transaction log in another process for outcomes. Thread-safe. */
 final class RemoteLog implements InquiryEndpoint {
-    private final Sender sender;
+    private final RequestSender sender;
 
-    RemoteLog(Sender sender) {
+    RemoteLog(RequestSender sender) {
         this.sender = sender;
     }
 
     @Override
     public CompletionStage<InquiryReply> ask(Inquiry inquiry) {
-        return Stages.map(sender.send(Requests.of(inquiry)), ReceivedAnswer::toInquiry);
+        return CancellableStages.map(sender.send(RequestWriter.of(inquiry)), ReceivedAnswer::toInquiry);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.Stages;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -10,16 +10,17 @@ import java.util.concurrent.CompletionStage;
 
 /** Calls participants in another process. Thread-safe. */
 final class RemoteParticipant implements BranchEndpoint {
-    private final Sender sender;
+    private final RequestSender sender;
 
-    RemoteParticipant(Sender sender) {
+    RemoteParticipant(RequestSender sender) {
         this.sender = sender;
     }
 
     @Override
     public CompletionStage<BranchReply> call(BranchCall call) {
-        return Stages.map(
-                sender.send(Requests.of(call, false)), answer -> answer.toCall().reply());
+        return CancellableStages.map(
+                sender.send(RequestWriter.of(call, false)),
+                answer -> answer.toCall().reply());
     }
 
     @Override
@@ -27,7 +28,7 @@ final class RemoteParticipant implements BranchEndpoint {
         if (call.operation() != Operation.TRY) {
             throw new IllegalArgumentException(call + " is no try, so it has no result");
         }
-        return Stages.map(sender.send(Requests.of(call, true)), ReceivedAnswer::toCall);
+        return CancellableStages.map(sender.send(RequestWriter.of(call, true)), ReceivedAnswer::toCall);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.Stages;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -10,29 +10,30 @@ import java.util.concurrent.CompletionStage;
 
 /** Calls the participants of sagas in another process. Thread-safe. */
 final class RemoteSagaParticipant implements SagaEndpoint {
-    private final Sender sender;
+    private final RequestSender sender;
 
-    RemoteSagaParticipant(Sender sender) {
+    RemoteSagaParticipant(RequestSender sender) {
         this.sender = sender;
     }
 
     @Override
     public CompletionStage<TryReply> act(SagaCall call) {
-        return Stages.map(sender.send(Requests.of(Wire.ACT, call)), ReceivedAnswer::toSagaCall);
+        return CancellableStages.map(sender.send(RequestWriter.of(HttpProtocol.ACT, call)), ReceivedAnswer::toSagaCall);
     }
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
-        return send(Requests.of(Wire.COMPENSATE, call));
+        return send(RequestWriter.of(HttpProtocol.COMPENSATE, call));
     }
 
     @Override
     public CompletionStage<BranchReply> forget(String participant, List<String> runs) {
-        return send(Requests.forget(participant, runs));
+        return send(RequestWriter.forget(participant, runs));
     }
 
-    private CompletionStage<BranchReply> send(Message request) {
-        return Stages.map(sender.send(request), answer -> answer.toSagaCall().reply());
+    private CompletionStage<BranchReply> send(HttpMessage request) {
+        return CancellableStages.map(
+                sender.send(request), answer -> answer.toSagaCall().reply());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.Alarms;
+import io.coordkit.internal.DelayedTasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -18,14 +18,14 @@ final class RetryAfter {
     private static final Duration LONGEST = Duration.ofMinutes(1);
     private static final int MOST_REQUESTS = 10_000;
 
-    private final Alarms alarms;
+    private final DelayedTasks alarms;
     private final Map<List<String>, Long> ends = new ConcurrentHashMap<>();
 
-    RetryAfter(Alarms alarms) {
+    RetryAfter(DelayedTasks alarms) {
         this.alarms = alarms;
     }
 
-    void note(Message request, int status, Message answer) {
+    void note(HttpMessage request, int status, HttpMessage answer) {
         if ((status != 429 && status != 503) || ends.size() >= MOST_REQUESTS) {
             return;
         }
@@ -39,17 +39,17 @@ final class RetryAfter {
     }
 
     /** Returns how long the request must still wait. */
-    Duration left(Message request) {
+    Duration left(HttpMessage request) {
         Long end = ends.isEmpty() ? null : ends.get(key(request));
         return end == null ? Duration.ZERO : Duration.ofNanos(Math.max(0, end - alarms.nanoTime()));
     }
 
-    private static List<String> key(Message request) {
-        return Wire.REPEATED.stream().map(request::header).toList();
+    private static List<String> key(HttpMessage request) {
+        return HttpProtocol.REPEATED.stream().map(request::header).toList();
     }
 
     /** A date is compared with the server's own clock, if the answer tells its time. */
-    private static Duration requested(Message answer) {
+    private static Duration requested(HttpMessage answer) {
         String value = answer.header("retry-after");
         if (value.matches("[0-9]{0,18}")) {
             return Duration.ofSeconds(Long.parseLong("0" + value));

@@ -34,13 +34,17 @@ import org.slf4j.LoggerFactory;
 public final class TxnHandler {
     private static final Logger log = LoggerFactory.getLogger(TxnHandler.class);
 
-    private final Dispatcher dispatcher;
-    private final SagaDispatcher sagas;
+    private final BranchCallDispatcher dispatcher;
+    private final SagaCallDispatcher sagas;
     private final MessageDispatcher messages;
     private final SharedSecrets secrets;
     private final WrongSecrets wrongSecrets = new WrongSecrets(log, System::nanoTime);
 
-    private TxnHandler(Dispatcher dispatcher, SagaDispatcher sagas, MessageDispatcher messages, SharedSecrets secrets) {
+    private TxnHandler(
+            BranchCallDispatcher dispatcher,
+            SagaCallDispatcher sagas,
+            MessageDispatcher messages,
+            SharedSecrets secrets) {
         this.dispatcher = dispatcher;
         this.sagas = sagas;
         this.messages = messages;
@@ -76,8 +80,8 @@ public final class TxnHandler {
             Map<String, ? extends InquiryEndpoint> homes,
             HttpAccess access) {
         return new TxnHandler(
-                new Dispatcher(participants, homes),
-                new SagaDispatcher(Map.of()),
+                new BranchCallDispatcher(participants, homes),
+                new SagaCallDispatcher(Map.of()),
                 new MessageDispatcher(Map.of()),
                 access.secrets());
     }
@@ -89,7 +93,7 @@ public final class TxnHandler {
      * @param participants the participants by name
      */
     public TxnHandler withSagaParticipants(Map<String, ? extends SagaEndpoint> participants) {
-        return new TxnHandler(dispatcher, new SagaDispatcher(participants), messages, secrets);
+        return new TxnHandler(dispatcher, new SagaCallDispatcher(participants), messages, secrets);
     }
 
     /**
@@ -117,7 +121,7 @@ public final class TxnHandler {
     public CompletionStage<HttpAnswer> handle(
             String method, Function<String, @Nullable String> headers, InputStream body, String peer)
             throws IOException {
-        String authorization = headers.apply(Wire.AUTHORIZATION);
+        String authorization = headers.apply(HttpProtocol.AUTHORIZATION);
         if (!secrets.admits(authorization)) {
             String explanation = wrongSecrets.report("An HTTP request", LogText.brief(peer), authorization != null);
             return unread(HttpAnswer.error(401, explanation).with("www-authenticate", "Bearer"));
@@ -125,20 +129,20 @@ public final class TxnHandler {
         if (!method.equals("POST")) {
             return unread(HttpAnswer.error(405, "the method must be POST").with("allow", "POST"));
         }
-        if (Wire.isTooLong(headers.apply(Wire.CONTENT_LENGTH))) {
+        if (HttpProtocol.isTooLong(headers.apply(HttpProtocol.CONTENT_LENGTH))) {
             return tooLong();
         }
-        byte[] bytes = body.readNBytes(Wire.MAX_BODY);
+        byte[] bytes = body.readNBytes(HttpProtocol.MAX_BODY);
         if (body.read() >= 0) {
             return tooLong();
         }
         ReceivedRequest request = new ReceivedRequest(headers);
         try {
             return switch (request.operation()) {
-                case Wire.INQUIRE -> dispatcher.inquiry(request);
-                case Wire.ACT, Wire.COMPENSATE -> sagas.call(request, bytes);
-                case Wire.FORGET -> sagas.forget(request, bytes);
-                case Wire.DELIVER -> messages.deliver(request, bytes);
+                case HttpProtocol.INQUIRE -> dispatcher.inquiry(request);
+                case HttpProtocol.ACT, HttpProtocol.COMPENSATE -> sagas.call(request, bytes);
+                case HttpProtocol.FORGET -> sagas.forget(request, bytes);
+                case HttpProtocol.DELIVER -> messages.deliver(request, bytes);
                 default -> dispatcher.call(request, bytes);
             };
         } catch (IllegalArgumentException e) {
@@ -147,7 +151,7 @@ public final class TxnHandler {
     }
 
     private static CompletionStage<HttpAnswer> tooLong() {
-        return unread(HttpAnswer.error(413, "the body must be at most " + Wire.MAX_BODY + " bytes"));
+        return unread(HttpAnswer.error(413, "the body must be at most " + HttpProtocol.MAX_BODY + " bytes"));
     }
 
     /** Closes the connection, because the server would have to read the rest of the body before the next request. */

@@ -24,15 +24,16 @@ class MalformedRequestTest {
 
     @Test
     void eachMissingOrMalformedHeader_isNamed() throws Exception {
-        for (Message request : List.of(Requests.of(Calls.TRY, false), Requests.of(Calls.INQUIRY))) {
+        for (HttpMessage request : List.of(RequestWriter.of(Calls.TRY, false), RequestWriter.of(Calls.INQUIRY))) {
             for (String name : request.headers().keySet()) {
                 if (name.startsWith("coordkit-") && !request.header(name).equals("inquire")) {
                     Map<String, String> headers = new HashMap<>(request.headers());
                     headers.put(name, "1 2");
                     assertRefused(answer(headers, request.body()), name + " is malformed");
                     headers.remove(name);
-                    boolean isOptional = request.header(Wire.OPERATION).equals(Wire.INQUIRE)
-                            && List.of(Wire.PARTICIPANT, Wire.PAYLOAD_HASH).contains(name);
+                    boolean isOptional = request.header(HttpProtocol.OPERATION).equals(HttpProtocol.INQUIRE)
+                            && List.of(HttpProtocol.PARTICIPANT, HttpProtocol.PAYLOAD_HASH)
+                                    .contains(name);
                     if (isOptional) {
                         assertThat(answer(headers, request.body()).status()).isEqualTo(200);
                         service.received.clear();
@@ -46,7 +47,7 @@ class MalformedRequestTest {
 
     @Test
     void aBodyThatAFilterHasConsumed_isNotTakenForAnEmptyPayload() throws Exception {
-        assertRefused(answer(Requests.of(Calls.TRY, false).headers(), new byte[0]), "the body has 0 bytes");
+        assertRefused(answer(RequestWriter.of(Calls.TRY, false).headers(), new byte[0]), "the body has 0 bytes");
     }
 
     private void assertRefused(HttpAnswer answer, String explanation) {
@@ -60,7 +61,7 @@ class MalformedRequestTest {
         Random random = new Random(TestSize.seed(getClass()));
         List<String> pieces =
                 List.of("", "0", "-", "9999999999", "%", "%e6", "%zz", " ", "\n", "\u0131", "try", "inquire");
-        Message request = Requests.of(Calls.call(Operation.CANCEL, "why"), true);
+        HttpMessage request = RequestWriter.of(Calls.call(Operation.CANCEL, "why"), true);
         List<String> names = request.headers().keySet().stream().sorted().toList();
         for (int i = 0; i < TestSize.of(500, 50_000); i++) {
             Map<String, String> headers = new HashMap<>(request.headers());

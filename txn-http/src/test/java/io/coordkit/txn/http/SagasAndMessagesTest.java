@@ -99,7 +99,7 @@ class SagasAndMessagesTest {
 
     private int status(Map<String, String> headers, byte[] body) throws Exception {
         Map<String, String> all = new HashMap<>(headers);
-        all.put(Wire.AUTHORIZATION, "Bearer " + Calls.SECRET);
+        all.put(HttpProtocol.AUTHORIZATION, "Bearer " + Calls.SECRET);
         return get(handler.handle("POST", all::get, new ByteArrayInputStream(body), "test"))
                 .status();
     }
@@ -107,23 +107,26 @@ class SagasAndMessagesTest {
     @Test
     void aMissingOrMalformedHeader_runsNothing() throws Exception {
         for (var request : List.of(
-                Requests.of(Wire.ACT, CALL), Requests.forget("stock", List.of("r1")), Requests.delivery(MESSAGE))) {
+                RequestWriter.of(HttpProtocol.ACT, CALL),
+                RequestWriter.forget("stock", List.of("r1")),
+                RequestWriter.delivery(MESSAGE))) {
             for (String name : request.headers().keySet()) {
                 Map<String, String> headers = new HashMap<>(request.headers());
                 headers.put(name, "% \n");
-                assertThat(name.equals(Wire.CONTENT_TYPE) || status(headers, request.body()) == 400)
+                assertThat(name.equals(HttpProtocol.CONTENT_TYPE) || status(headers, request.body()) == 400)
                         .as(name)
                         .isTrue();
                 headers.remove(name);
-                assertThat(Set.of(Wire.CONTENT_TYPE, Wire.KEY).contains(name) || status(headers, request.body()) == 400)
+                assertThat(Set.of(HttpProtocol.CONTENT_TYPE, HttpProtocol.KEY).contains(name)
+                                || status(headers, request.body()) == 400)
                         .as(name)
                         .isTrue();
             }
         }
         for (String runs : List.of("", "r1\n", "r1 r2", "r\n".repeat(SagaCall.MAX_FORGOTTEN) + "r")) {
             Map<String, String> headers =
-                    new HashMap<>(Requests.forget("stock", List.of("r1")).headers());
-            headers.put(Wire.PAYLOAD_LENGTH, Integer.toString(runs.length()));
+                    new HashMap<>(RequestWriter.forget("stock", List.of("r1")).headers());
+            headers.put(HttpProtocol.PAYLOAD_LENGTH, Integer.toString(runs.length()));
             assertThat(status(headers, runs.getBytes(UTF_8))).isEqualTo(400);
         }
         assertThat(shipping.calls).isEmpty();
@@ -138,8 +141,8 @@ class SagasAndMessagesTest {
         for (int round = 0; round < 200; round++) {
             StringBuilder key = new StringBuilder();
             random.ints(1 + random.nextInt(60), 0, characters.length).forEach(i -> key.appendCodePoint(characters[i]));
-            var request = Requests.delivery(Message.of("m1", "billing", key.toString(), new byte[0]));
-            assertThat(request.header(Wire.KEY)).matches("[!-~]+");
+            var request = RequestWriter.delivery(Message.of("m1", "billing", key.toString(), new byte[0]));
+            assertThat(request.header(HttpProtocol.KEY)).matches("[!-~]+");
             assertThat(status(request.headers(), request.body())).isEqualTo(200);
             assertThat(received.get(round).key()).contains(key.toString());
         }

@@ -2,9 +2,9 @@ package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.CountedRows;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.outbox.Inbox;
 import java.sql.SQLException;
@@ -33,7 +33,7 @@ final class InboxRow {
 
     private final LocalTransaction local;
     private final Statements sql;
-    private final Table table;
+    private final QualifiedTable table;
     private final List<Object> key;
     private final String id;
     private final boolean isNewTransaction;
@@ -42,7 +42,7 @@ final class InboxRow {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Seen(long times, byte @Nullable [] result) {}
 
-    InboxRow(LocalTransaction local, Table table, List<Object> key, String id, boolean isNewTransaction) {
+    InboxRow(LocalTransaction local, QualifiedTable table, List<Object> key, String id, boolean isNewTransaction) {
         this.local = local;
         this.sql = local.sql();
         this.table = table;
@@ -124,7 +124,7 @@ final class InboxRow {
     private void delete(Throwable failure) {
         try {
             // A delete of a missing row would wait for the duplicate that has taken its place.
-            if (Failure.cause(failure)
+            if (SqlFailureKind.cause(failure)
                     .filter(cause -> sql.dialect().hasRolledBack(cause, sql))
                     .isEmpty()) {
                 sql.update("DELETE FROM " + table + mine(), key);

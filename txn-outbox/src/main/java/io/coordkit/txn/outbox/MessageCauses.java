@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.internal.StoppedMessages;
-import io.coordkit.txn.internal.Cause;
-import io.coordkit.txn.internal.Cause.Kind;
+import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.AttentionCause.Kind;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -20,9 +20,9 @@ record MessageCauses(OutboxSql outbox) {
     private static final int FAILED = 1;
     private static final int STOPPED = 2;
 
-    private record Group(String destination, int state, long count, Cause.Example oldest, Instant now) {}
+    private record Group(String destination, int state, long count, AttentionCause.Example oldest, Instant now) {}
 
-    List<Cause> count(Statements sql) throws SQLException {
+    List<AttentionCause> count(Statements sql) throws SQLException {
         String states = "SELECT destination, seq, created_ms, CASE WHEN failures = 0 THEN " + UNTRIED
                 + " WHEN due_ms = " + StoppedMessages.NEXT_ATTEMPT.toEpochMilli() + " THEN " + STOPPED + " ELSE "
                 + FAILED + " END AS state FROM " + outbox.messages;
@@ -44,7 +44,7 @@ record MessageCauses(OutboxSql outbox) {
                 row.getString(1),
                 row.getInt(2),
                 row.getLong(3),
-                new Cause.Example(
+                new AttentionCause.Example(
                         row.getString(4),
                         Instant.ofEpochMilli(row.getLong(5)),
                         error == null ? "" : new String(error, UTF_8)),
@@ -52,16 +52,16 @@ record MessageCauses(OutboxSql outbox) {
     }
 
     /** @param groups those of one destination, in the order of their states */
-    private static List<Cause> causes(List<Group> groups) {
+    private static List<AttentionCause> causes(List<Group> groups) {
         Group first = groups.get(0);
         String destination = first.destination();
         if (groups.size() == 1 && first.state() == UNTRIED) {
             String text = "No process delivers to '" + destination + "', or it does not keep up";
             return first.oldest().since().plus(StoppedMessages.LONG_WAIT).isBefore(first.now())
-                    ? List.of(new Cause(text, Kind.PROCESS, destination, first.count(), first.oldest()))
+                    ? List.of(new AttentionCause(text, Kind.PROCESS, destination, first.count(), first.oldest()))
                     : List.of();
         }
-        List<Cause> causes = new ArrayList<>();
+        List<AttentionCause> causes = new ArrayList<>();
         long untried = 0;
         for (Group group : groups) {
             if (group.state() == UNTRIED) {
@@ -69,7 +69,7 @@ record MessageCauses(OutboxSql outbox) {
             } else {
                 boolean isStopped = group.state() == STOPPED;
                 Kind kind = isStopped ? Kind.CHECK : Kind.REPAIR;
-                causes.add(new Cause(
+                causes.add(new AttentionCause(
                         text(destination, isStopped), kind, destination, group.count(), group.oldest(), untried));
                 untried = 0;
             }

@@ -1,9 +1,9 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Sequence;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.internal.sql.ColumnSequence;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.SqlSession;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -15,16 +15,16 @@ final class MessageSequence {
     private MessageSequence() {}
 
     /** If the account may not read the sequence, an insert that is rolled back shows its position. */
-    static void require(Session session, OutboxTables tables) throws SQLException {
-        Optional<Sequence> sequence = session.dialect().sequence(session, tables.messages(), "seq");
+    static void require(SqlSession session, OutboxTables tables) throws SQLException {
+        Optional<ColumnSequence> sequence = session.dialect().sequence(session, tables.messages(), "seq");
         sequence.ifPresent(MessageSequence::requireSound);
-        Optional<Sequence> hidden = sequence.filter(each -> each.position() == Sequence.Position.HIDDEN);
+        Optional<ColumnSequence> hidden = sequence.filter(each -> each.position() == ColumnSequence.Position.HIDDEN);
         if (hidden.isPresent() && !isAhead(session, OutboxSql.of(tables))) {
             requireSound(hidden.get().behind());
         }
     }
 
-    private static boolean isAhead(Session session, OutboxSql sql) throws SQLException {
+    private static boolean isAhead(SqlSession session, OutboxSql sql) throws SQLException {
         long newest = session.one(row -> row.getLong(1), "SELECT MAX(seq) FROM " + sql.messages);
         if (newest == 0) {
             return true;
@@ -36,17 +36,17 @@ final class MessageSequence {
                 return next > newest;
             });
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
             return false;
         }
     }
 
-    private static void requireSound(Sequence sequence) {
-        Optional<String> trouble = sequence.trouble("New messages could overtake older ones with the same key");
-        if (trouble.isPresent()) {
-            throw new ConfigurationException(trouble.get());
+    private static void requireSound(ColumnSequence sequence) {
+        Optional<String> problem = sequence.problem("New messages could overtake older ones with the same key");
+        if (problem.isPresent()) {
+            throw new ConfigurationException(problem.get());
         }
     }
 }

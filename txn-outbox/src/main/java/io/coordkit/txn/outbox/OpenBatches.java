@@ -26,14 +26,14 @@ final class OpenBatches {
     private static final int OUTAGE = 64;
 
     private final SenderParts parts;
-    private final Claims claims;
-    private final Calls calls;
-    private final Map<Key, Batch> open = new HashMap<>();
+    private final MessageClaims claims;
+    private final DestinationCalls calls;
+    private final Map<MessageKey, MessageBatch> open = new HashMap<>();
 
     /** Aborted batches whose call ignores its interrupt. Their keys wait, or one key could use up all threads. */
-    private final Map<Key, Batch> stuck = new HashMap<>();
+    private final Map<MessageKey, MessageBatch> stuck = new HashMap<>();
 
-    private final Map<Attempt, Load> loads = new EnumMap<>(Attempt.class);
+    private final Map<AttemptKind, Load> loads = new EnumMap<>(AttemptKind.class);
     private final int threads;
     private final int leastWindow;
 
@@ -49,7 +49,7 @@ final class OpenBatches {
         int messages;
     }
 
-    OpenBatches(SenderParts parts, Calls calls) {
+    OpenBatches(SenderParts parts, DestinationCalls calls) {
         this.parts = parts;
         this.claims = parts.claims();
         this.calls = calls;
@@ -59,14 +59,14 @@ final class OpenBatches {
     }
 
     /** The number of messages that the sender may claim now for such attempts. */
-    int room(Attempt kind) {
+    int room(AttemptKind kind) {
         if (!parts.isRunning()) {
             return 0;
         }
-        if (kind == Attempt.SUSPECT) {
+        if (kind == AttemptKind.SUSPECT) {
             return calls.waiting(kind) == 0 && parts.suspects().isFree() ? 1 : 0;
         }
-        if (kind == Attempt.REPEAT && calls.concurrency.most() <= 2 && !calls.isAsync()) {
+        if (kind == AttemptKind.REPEAT && calls.concurrency.most() <= 2 && !calls.isAsync()) {
             return 1 - calls.unfinished(kind); // so few threads have no reserve for first attempts
         }
         // Stuck calls count too, and batches that were given back but are still in the queue for a thread.
@@ -78,7 +78,7 @@ final class OpenBatches {
         return Math.min(room, isDown() ? OUTAGE : MOST_MESSAGES);
     }
 
-    private Load load(Attempt kind) {
+    private Load load(AttemptKind kind) {
         return loads.computeIfAbsent(kind, any -> new Load());
     }
 
@@ -95,8 +95,8 @@ final class OpenBatches {
     }
 
     /** Returns whether the key must wait for a batch. If so, the key counts as freed at the end of that batch. */
-    boolean defers(Key key) {
-        Batch batch = open.get(key);
+    boolean defers(MessageKey key) {
+        MessageBatch batch = open.get(key);
         if (batch != null) {
             batch.hasFollowers = !key.isKeyless();
         }
@@ -107,14 +107,14 @@ final class OpenBatches {
         return open.isEmpty();
     }
 
-    void add(Batch batch) {
+    void add(MessageBatch batch) {
         open.put(batch.key(), batch);
         load(batch.attempt()).batches++;
         load(batch.attempt()).messages += batch.messages.size();
     }
 
     /** Applies an action to all batches whose result is not stored yet. */
-    void forEach(Consumer<Batch> action) {
+    void forEach(Consumer<MessageBatch> action) {
         open.values().forEach(action);
     }
 
@@ -123,8 +123,8 @@ final class OpenBatches {
         stuck.values().forEach(batch -> calls.reportStuck(batch, now));
         hasSlowCall = !stuck.isEmpty();
         long renewal = parts.lease().toNanos() / 3;
-        for (Batch batch : open.values()) {
-            if (now - batch.claimed >= Math.min(Batch.TURN, renewal)) {
+        for (MessageBatch batch : open.values()) {
+            if (now - batch.claimed >= Math.min(MessageBatch.TURN, renewal)) {
                 batch.stop();
                 hasSlowCall |= batch.isCalling();
             }
@@ -137,10 +137,10 @@ final class OpenBatches {
     }
 
     /** If a part of the claim is lost, the rest is still renewed. These batches are stopped, and begin no further call. */
-    private void renew(long claim, List<Batch> batches, long now) {
+    private void renew(long claim, List<MessageBatch> batches, long now) {
         claims.renew(
                 claim,
-                Stored.numbers(batches.stream()
+                StoredMessage.numbers(batches.stream()
                         .flatMap(batch -> batch.messages.stream())
                         .toList()));
         batches.forEach(batch -> batch.renewed(now));
@@ -151,13 +151,14 @@ final class OpenBatches {
      *
      * @param freed gets the batches whose keys may have further messages to deliver
      */
-    void settle(Consumer<Batch> freed) {
+    void settle(Consumer<MessageBatch> freed) {
         stuck.values().removeIf(batch -> !batch.isCalling());
-        Map<Long, List<Batch>> byClaim =
-                open.values().stream().filter(Batch::hasEnded).collect(Collectors.groupingBy(batch -> batch.claim));
+        Map<Long, List<MessageBatch>> byClaim = open.values().stream()
+                .filter(MessageBatch::hasEnded)
+                .collect(Collectors.groupingBy(batch -> batch.claim));
         byClaim.forEach((claim, batches) -> {
             store(claim, batches);
-            for (Batch batch : batches) {
+            for (MessageBatch batch : batches) {
                 remove(batch);
                 if (batch.error().isEmpty()
                         && (batch.hasFollowers || !batch.untried().isEmpty())) {
@@ -170,31 +171,31 @@ final class OpenBatches {
     private record Fault(String error, int failures) {}
 
     /** The delivered messages are deleted last. Until then, their claim keeps other senders away from the key. */
-    private void store(long claim, List<Batch> batches) {
-        List<Stored> delivered = new ArrayList<>();
-        List<Stored> untried = new ArrayList<>();
+    private void store(long claim, List<MessageBatch> batches) {
+        List<StoredMessage> delivered = new ArrayList<>();
+        List<StoredMessage> untried = new ArrayList<>();
         Map<Fault, List<Long>> failed = new HashMap<>();
-        for (Batch batch : batches) {
+        for (MessageBatch batch : batches) {
             delivered.addAll(batch.delivered());
             untried.addAll(batch.untried());
             batch.error().ifPresent(error -> {
-                Stored message = batch.messages.get(batch.delivered().size());
+                StoredMessage message = batch.messages.get(batch.delivered().size());
                 failed.computeIfAbsent(new Fault(error, message.failures() + 1), any -> new ArrayList<>())
                         .add(message.number());
             });
         }
         failed.forEach((fault, numbers) ->
                 claims.fail(claim, numbers, fault.error(), parts.retry().after(fault.failures())));
-        claims.release(claim, Stored.numbers(untried));
-        claims.acknowledge(claim, Stored.numbers(delivered));
+        claims.release(claim, StoredMessage.numbers(untried));
+        claims.acknowledge(claim, StoredMessage.numbers(delivered));
     }
 
-    private void remove(Batch batch) {
+    private void remove(MessageBatch batch) {
         int size = batch.messages.size();
         open.remove(batch.key());
         load(batch.attempt()).batches--;
         load(batch.attempt()).messages -= size;
-        if (batch.attempt() == Attempt.SUSPECT) {
+        if (batch.attempt() == AttemptKind.SUSPECT) {
             parts.suspects().leave(batch.messages.get(0).id());
         }
         if (batch.isCalling()) {

@@ -4,8 +4,8 @@ import io.coordkit.CoordException;
 import io.coordkit.id.Uuids;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An outbox that is open: it writes messages, and owns a {@link Sender} for each of its destinations. Thread-safe. */
+/** An outbox that is open: it writes messages, and owns a {@link MessageSender} for each of its destinations. Thread-safe. */
 final class OpenOutbox implements Outbox, WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(OpenOutbox.class);
 
@@ -36,15 +36,15 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     private final OutboxTransactions transactions;
     private final Duration retention;
     private final Runnable afterClose;
-    private final Housekeeping housekeeping;
+    private final OutboxCleanup cleanup;
     private final OutboxAdmin admin;
     private final Uuids ids = new Uuids();
-    private final Map<String, Sender> senders = new ConcurrentHashMap<>();
+    private final Map<String, MessageSender> senders = new ConcurrentHashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     OpenOutbox(
             OutboxTables tables,
-            Lane lane,
+            SqlExecutor executor,
             SenderParts parts,
             OutboxTransactions transactions,
             Duration retention,
@@ -55,12 +55,12 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         this.transactions = transactions;
         this.retention = retention;
         this.afterClose = afterClose;
-        this.admin = new SqlOutboxAdmin(lane, tables, this::wakeAll);
-        this.housekeeping = new Housekeeping(lane, tables, retention, parts, admin, senders.keySet());
+        this.admin = new SqlOutboxAdmin(executor, tables, this::wakeAll);
+        this.cleanup = new OutboxCleanup(executor, tables, retention, parts, admin, senders.keySet());
     }
 
     void start() {
-        housekeeping.start();
+        cleanup.start();
     }
 
     @Override
@@ -69,7 +69,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         MessageLimits.name("destination", destination);
         MessageLimits.bytes("message", message);
         String id = ids.v7().toString();
-        Key stored = key == null ? Key.ofKeyless(id) : Key.of(key);
+        MessageKey stored = key == null ? MessageKey.ofKeyless(id) : MessageKey.of(key);
         requireOpen();
         transactions.callers().store(connection, "outbox.send", statements -> {
             sql.write(statements, id, destination, stored, LogContext.currentTrace(), message);
@@ -77,14 +77,14 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         });
         parts.gate().markAwaited();
         if (key != null) {
-            housekeeping.keys.rowAdded();
+            cleanup.keys.rowAdded();
         }
-        Sender sender = senders.get(destination);
+        MessageSender sender = senders.get(destination);
         if (sender != null) {
             sender.written(stored);
             transactions.callers().afterCommit(connection, () -> sender.wake(stored));
         }
-        parts.observer().on(new Events.MessageSent(destination, id));
+        parts.observer().on(new OutboxEvents.MessageSent(destination, id));
         return id;
     }
 
@@ -99,13 +99,13 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
                             + " or @Transactional"));
             return send(connection, destination, key, message);
         } catch (SQLException e) {
-            Failure failure = Failure.of(e);
-            CoordException.Kind kind = failure == Failure.LOST_CONNECTION
+            SqlFailureKind failure = SqlFailureKind.of(e);
+            CoordException.Kind kind = failure == SqlFailureKind.LOST_CONNECTION
                     ? CoordException.Kind.UNREACHABLE
                     : failure.remedy().isPresent() ? CoordException.Kind.NOT_CONFIGURED : CoordException.Kind.REFUSED;
             throw new TxnException(
                     kind,
-                    "A message to '" + destination + "' could not be written: " + Failure.reason(e)
+                    "A message to '" + destination + "' could not be written: " + SqlFailureKind.reason(e)
                             + ". Roll the transaction back",
                     e);
         }
@@ -123,7 +123,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     @Override
     public void wake() {
         boolean isAwake = false;
-        for (Sender sender : senders.values()) {
+        for (MessageSender sender : senders.values()) {
             isAwake |= sender.wakeForWritten();
         }
         if (!isAwake) {
@@ -132,12 +132,12 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     }
 
     private void wakeAll() {
-        senders.values().forEach(sender -> sender.sweepFrom(Key.FIRST));
+        senders.values().forEach(sender -> sender.sweepFrom(MessageKey.FIRST));
     }
 
     @Override
     public void deliverTo(String name, Destination destination) {
-        Sender sender = new Sender(MessageLimits.name("destination", name), destination, parts);
+        MessageSender sender = new MessageSender(MessageLimits.name("destination", name), destination, parts);
         parts.framework().requireSynchronous("Destination '" + name + "'", destination, Destination.class);
         requireOpen();
         if (senders.putIfAbsent(name, sender) != null) {
@@ -151,8 +151,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
 
     @Override
     public Inbox inbox(String receiver) {
-        return new SqlInbox(
-                MessageLimits.name("receiver", receiver), tables, transactions, retention, housekeeping.inbox);
+        return new SqlInbox(MessageLimits.name("receiver", receiver), tables, transactions, retention, cleanup.inbox);
     }
 
     @Override
@@ -178,11 +177,11 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
-        housekeeping.stop();
+        cleanup.stop();
         try {
             Uninterruptibly.get(
                     CompletableFuture.allOf(
-                            senders.values().stream().map(Sender::stop).toArray(CompletableFuture<?>[]::new)),
+                            senders.values().stream().map(MessageSender::stop).toArray(CompletableFuture<?>[]::new)),
                     WorkGate.GRACE);
         } catch (TimeoutException | ExecutionException e) {
             log.warn("The outbox is closed, but its database does not answer. Some messages may be delivered again");

@@ -1,9 +1,9 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Arrays;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The statements of deliveries force their index. Thread-safe.
  */
 abstract class OutboxSql {
-    final Table messages;
-    final Table keys;
+    final QualifiedTable messages;
+    final QualifiedTable keys;
     final String now;
 
     /** The name of the column with the message's bytes. */
@@ -54,7 +54,7 @@ abstract class OutboxSql {
     }
 
     /** Writes a message in the caller's transaction. */
-    final void write(Statements sql, String id, String destination, Key key, String trace, byte[] body)
+    final void write(Statements sql, String id, String destination, MessageKey key, String trace, byte[] body)
             throws SQLException {
         List<@Nullable Object> row =
                 Arrays.asList(id, destination, key.bytes(), trace.isEmpty() ? null : trace, body.length, body);
@@ -79,8 +79,8 @@ abstract class OutboxSql {
     abstract void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException;
 
     /** Is sent with each statement of a delivery. */
-    Setting forDeliveries() {
-        return Setting.NONE;
+    StatementSetting forDeliveries() {
+        return StatementSetting.NONE;
     }
 
     /** The table, for a query in the order of destination, key and number. */
@@ -113,7 +113,7 @@ abstract class OutboxSql {
          * acknowledgements need not wait for the disk: if a crash loses one, a message is only repeated. The plans
          * do not depend on the arguments, so each is made only once.
          */
-        private static final Setting DELIVERIES = new Setting(
+        private static final StatementSetting DELIVERIES = new StatementSetting(
                 "SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),"
                         + " set_config('enable_sort', 'off', true), set_config('synchronous_commit', 'off', true),"
                         + " set_config('plan_cache_mode', 'force_generic_plan', true)",
@@ -136,7 +136,7 @@ abstract class OutboxSql {
         }
 
         @Override
-        Setting forDeliveries() {
+        StatementSetting forDeliveries() {
             return DELIVERIES;
         }
 
@@ -214,7 +214,7 @@ abstract class OutboxSql {
             try {
                 return sql.update("INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")", lock) == 1;
             } catch (SQLException e) {
-                if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+                if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                     throw e;
                 }
                 return false;

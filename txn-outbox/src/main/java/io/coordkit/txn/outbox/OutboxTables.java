@@ -1,16 +1,22 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import java.sql.SQLException;
 
 /** The tables of an outbox and its inboxes. */
-record OutboxTables(Dialect dialect, boolean isOnGalera, Table messages, Table keys, Table skipped, Table inbox) {
+record OutboxTables(
+        Dialect dialect,
+        boolean isOnGalera,
+        QualifiedTable messages,
+        QualifiedTable keys,
+        QualifiedTable skipped,
+        QualifiedTable inbox) {
 
     /** Creates the tables that do not exist, and checks all. For a tool, it only finds them. */
-    static OutboxTables ensure(Statements sql, Tables tables) throws SQLException {
+    static OutboxTables ensure(Statements sql, TableCatalog tables) throws SQLException {
         return new OutboxTables(
                 sql.dialect(),
                 sql.dialect().traits(sql).isGalera(),

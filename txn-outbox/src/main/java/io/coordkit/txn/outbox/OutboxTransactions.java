@@ -3,8 +3,8 @@ package io.coordkit.txn.outbox;
 import io.coordkit.CoordException;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.outbox.Outbox;
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the transactions of {@link Outbox#inTransaction} and of inboxes, and repeats them after a conflict. Thread-safe.
  */
 record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, WorkGate gate) {
-    private static final Repeats REPEATS = new Repeats(Duration.ofSeconds(2), 5, OutboxTransactions::isConflict);
+    private static final SqlRetryPolicy REPEATS =
+            new SqlRetryPolicy(Duration.ofSeconds(2), 5, OutboxTransactions::isConflict);
 
     OutboxTransactions(UserCodeRunner runner, Dialect dialect) {
         this(runner, new CallerTransactions(runner, dialect), WorkGate.forCallers("The outbox"));
@@ -31,6 +32,6 @@ record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, Wor
     private static boolean isConflict(Exception failure) {
         boolean isFinal = failure instanceof CoordException
                 && !(failure.getClass() == TxnException.class && failure.getCause() instanceof SQLException);
-        return !isFinal && Failure.of(failure) == Failure.CONFLICT;
+        return !isFinal && SqlFailureKind.of(failure) == SqlFailureKind.CONFLICT;
     }
 }

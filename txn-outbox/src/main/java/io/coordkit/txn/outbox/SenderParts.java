@@ -1,9 +1,9 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.Suspects;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.observe.CoordObserver;
@@ -13,17 +13,17 @@ import java.util.function.Function;
 
 /** What the senders of all destinations share. {@link SqlOutbox.Builder} describes the settings. */
 record SenderParts(
-        Claims claims,
-        Framework framework,
+        MessageClaims claims,
+        ApplicationFramework framework,
         WorkGate gate,
         Threads threads,
         CoordObserver observer,
         Duration pollInterval,
         Duration lease,
-        TimeLimits timeLimits,
+        DeliveryTimeLimits timeLimits,
         Backoff retry,
         Function<Destination, ShareLimit> concurrency,
-        Suspects suspects) {
+        CrashSuspects suspects) {
 
     /** Whether deliveries may begin. */
     boolean isRunning() {

@@ -3,11 +3,11 @@ package io.coordkit.txn.outbox;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.Modules;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.DryRun;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.ServiceFiles;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.observe.CoordObserver;
@@ -61,8 +61,8 @@ public final class SettingsOutboxProvider implements OutboxProvider {
             settings.integer("concurrency").ifPresent(builder::concurrency);
             Map<String, Destination> destinations = destinations(settings, callTimeout, opened);
             settings.refuseUnread();
-            Rehearsal.end(settings);
-            Outbox outbox = builder.open(Framework.of(settings), closeAll);
+            DryRun.end(settings);
+            Outbox outbox = builder.open(ApplicationFramework.of(settings), closeAll);
             try {
                 destinations.forEach(outbox::deliverTo);
             } catch (RuntimeException e) {
@@ -90,7 +90,7 @@ public final class SettingsOutboxProvider implements OutboxProvider {
                     setting + ", but must be a JDBC URL, or app: and the name of a DataSource");
         }
         OwnPool pool = OwnPool.open(
-                new UrlSource(address, Login.of(settings, "", address), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
+                new UrlSource(address, DriverLogin.of(settings, "", address), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
                 "coordkit-outbox",
                 CONNECTIONS,
                 ANSWER_TIMEOUT,
@@ -143,8 +143,9 @@ public final class SettingsOutboxProvider implements OutboxProvider {
                 .orElseThrow(() -> ServiceFiles.notFound(
                         DestinationProvider.class,
                         "No module on the class path reaches " + what + " by the scheme '" + scheme + "'; for grpc "
-                                + Modules.add("txn-grpc") + ", for http " + Modules.add("txn-http") + ", for kafka "
-                                + Modules.add("coord-kafka")))
+                                + ModuleVersions.add("txn-grpc") + ", for http " + ModuleVersions.add("txn-http")
+                                + ", for kafka "
+                                + ModuleVersions.add("coord-kafka")))
                 .open(uri, endpoints, limit);
     }
 }

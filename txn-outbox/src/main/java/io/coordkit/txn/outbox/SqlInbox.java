@@ -1,13 +1,13 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param pace counts the new rows for the purge
  */
 record SqlInbox(
-        String receiver, OutboxTables tables, OutboxTransactions transactions, Duration retention, PurgePace pace)
+        String receiver, OutboxTables tables, OutboxTransactions transactions, Duration retention, PurgeRateLimit pace)
         implements Inbox {
     static final List<String> KEY = List.of("receiver", "id");
     private static final String CALL = "inbox.once";
@@ -71,7 +71,7 @@ record SqlInbox(
         return (row, connection) -> {
             T result = Objects.requireNonNull(
                     work.run(connection), "The work has returned null. Call once without a codec if it has no result");
-            row.storeResult(MessageLimits.bytes("result", Values.writeReadable(codec, result)));
+            row.storeResult(MessageLimits.bytes("result", PayloadChecks.writeReadable(codec, result)));
             return result;
         };
     }

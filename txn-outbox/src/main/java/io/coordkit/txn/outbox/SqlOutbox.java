@@ -1,13 +1,13 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.Suspects;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;
@@ -163,55 +163,55 @@ public final class SqlOutbox {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public Outbox open() {
-            return open(Framework.onClassPath(), () -> {});
+            return open(ApplicationFramework.onClassPath(), () -> {});
         }
 
-        Outbox open(Framework framework, Runnable afterClose) {
+        Outbox open(ApplicationFramework framework, Runnable afterClose) {
             SqlClient client = new SqlClient(source, DATABASE);
             OutboxTables tables = client.start(schema, (session, found) -> {
                 OutboxTables ensured = OutboxTables.ensure(session, found);
                 MessageSequence.require(session, ensured);
                 return ensured;
             });
-            Lane lane = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
+            SqlExecutor executor = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
             Optional<ShareLimit> chosen = concurrency;
             SenderParts parts = new SenderParts(
-                    new Claims(lane, OutboxSql.of(tables), lease),
+                    new MessageClaims(executor, OutboxSql.of(tables), lease),
                     framework,
                     WorkGate.forStartedWork("The outbox"),
                     client.threads(),
                     observer.guarded(),
                     pollInterval,
                     lease,
-                    new TimeLimits(callTimeout),
+                    new DeliveryTimeLimits(callTimeout),
                     Backoff.forFailures(retryFirst, retryMax),
-                    destination -> chosen.orElseGet(() -> defaultConcurrency(destination, lane)),
-                    new Suspects());
+                    destination -> chosen.orElseGet(() -> defaultConcurrency(destination, executor)),
+                    new CrashSuspects());
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
-            OpenOutbox outbox = new OpenOutbox(tables, lane, parts, transactions, inboxRetention, () -> {
+            OpenOutbox outbox = new OpenOutbox(tables, executor, parts, transactions, inboxRetention, () -> {
                 work.release();
-                lane.release();
+                executor.release();
                 afterClose.run();
             });
-            lane.reserve();
+            executor.reserve();
             work.reserve();
             outbox.start();
             return outbox;
         }
 
         /** A function may wait for a locked row, and must not take all connections of the application then. */
-        private static ShareLimit defaultConcurrency(Destination destination, Lane lane) {
+        private static ShareLimit defaultConcurrency(Destination destination, SqlExecutor executor) {
             if (destination instanceof AsyncDestination) {
                 return ShareLimit.exactly(ASYNC_THREADS);
             }
             if (destination instanceof RemoteDestination) {
                 return ShareLimit.growing(USUAL_THREADS, () -> 0);
             }
-            int connections = lane.poolSize()
+            int connections = executor.poolSize()
                     .map(size -> Math.max((size + 1) / 2, size - OTHER_CONNECTIONS))
                     .orElse(USUAL_THREADS);
-            return ShareLimit.growing(Math.min(USUAL_THREADS, connections), lane::connectionsInUse);
+            return ShareLimit.growing(Math.min(USUAL_THREADS, connections), executor::connectionsInUse);
         }
 
         /**
@@ -224,7 +224,8 @@ public final class SqlOutbox {
         public OutboxAdmin openAdmin() {
             SqlClient client = new SqlClient(source, DATABASE);
             OutboxTables tables = client.inspect(schema, OutboxTables::ensure);
-            return new SqlOutboxAdmin(client.lane(Lane.Use.STATEMENTS, Limits.MINUTE), tables, () -> {});
+            return new SqlOutboxAdmin(
+                    client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE), tables, () -> {});
         }
     }
 }

@@ -3,16 +3,16 @@ package io.coordkit.txn.outbox;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Repeats;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.outbox.internal.StoppedMessages;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,18 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operators' view of the tables. It has no state of its own, and needs no sender. Thread-safe. */
-final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
+final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source {
     private static final int MOST_ROWS = 1_000;
     private static final int MOST_CHARACTERS = 300;
     private static final String COMMON = "seq, id, destination, message_key, created_ms, failures, last_error";
     private static final Pattern KEY_AND_NUMBER = Pattern.compile("((?:[0-9a-f]{2}){1,255})\\.([0-9]{1,18})");
     private static final Pattern TIME_AND_NUMBER = Pattern.compile("([0-9]{1,18})\\.([0-9]{1,18})");
-    private static final Repeats REPEATS = Repeats.afterContention(Duration.ofSeconds(2));
+    private static final SqlRetryPolicy REPEATS = SqlRetryPolicy.afterContention(Duration.ofSeconds(2));
     private static final Logger log = LoggerFactory.getLogger(SqlOutboxAdmin.class);
 
-    private final Lane lane;
+    private final SqlExecutor executor;
     private final OutboxSql sql;
-    private final Table skipped;
+    private final QualifiedTable skipped;
     private final Runnable wake;
 
     private record WaitingRow(
@@ -52,7 +52,7 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
             int size,
             boolean isBeingDelivered,
             Instant nextAttempt)
-            implements Waiting, Cause.Item {
+            implements Waiting, AttentionCause.Item {
         @Override
         public String cause() {
             return failures == 0
@@ -75,8 +75,8 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
             implements Skipped {}
 
     /** @param wake runs after a change, so that the senders of this process need not wait for their poll */
-    SqlOutboxAdmin(Lane lane, OutboxTables tables, Runnable wake) {
-        this.lane = lane;
+    SqlOutboxAdmin(SqlExecutor executor, OutboxTables tables, Runnable wake) {
+        this.executor = executor;
         this.sql = OutboxSql.of(tables);
         this.skipped = tables.skipped();
         this.wake = wake;
@@ -85,7 +85,7 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
     @Override
     public List<Backlog> backlogs() {
         return list(
-                row -> new Events.MessageBacklog(
+                row -> new OutboxEvents.MessageBacklog(
                         row.getString(1),
                         row.getLong(2),
                         row.getLong(3),
@@ -95,8 +95,8 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
     }
 
     @Override
-    public List<Cause> causes() {
-        return lane.call(REPEATS, new MessageCauses(sql)::count);
+    public List<AttentionCause> causes() {
+        return executor.call(REPEATS, new MessageCauses(sql)::count);
     }
 
     @Override
@@ -127,14 +127,14 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
 
     @Override
     public Optional<Waiting> show(String id) {
-        return waiting(Setting.NONE, sql.messages + " WHERE id = ?", MessageLimits.name("id", id)).stream()
+        return waiting(StatementSetting.NONE, sql.messages + " WHERE id = ?", MessageLimits.name("id", id)).stream()
                 .findFirst();
     }
 
-    private List<Waiting> waiting(Setting plan, String from, Object... arguments) {
+    private List<Waiting> waiting(StatementSetting plan, String from, Object... arguments) {
         String query = "SELECT " + COMMON + ", body_size, CASE WHEN " + unclaimed() + " THEN 0 ELSE 1 END, due_ms FROM "
                 + from;
-        return lane.call(
+        return executor.call(
                 REPEATS,
                 session -> session.sendingFirst(plan, () -> session.list(SqlOutboxAdmin::waiting, query, arguments)));
     }
@@ -143,7 +143,7 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
         return new WaitingRow(
                 row.getString(2),
                 row.getString(3),
-                new Key(row.getBytes(4)).text(),
+                new MessageKey(row.getBytes(4)).text(),
                 Instant.ofEpochMilli(row.getLong(5)),
                 row.getInt(6),
                 text(row.getBytes(7)),
@@ -181,7 +181,7 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
     }
 
     /** The new due time differs from the old one, because some drivers count only the rows that have changed. */
-    private boolean makeDue(Session session, long number, int seenFailures) throws SQLException {
+    private boolean makeDue(SqlSession session, long number, int seenFailures) throws SQLException {
         String update = "UPDATE " + sql.byNumber() + " SET claim = NULL, due_ms = " + sql.now
                 + " - CASE WHEN due_ms = " + sql.now + " THEN 1 ELSE 0 END WHERE seq = ? AND failures = ? AND "
                 + unclaimed();
@@ -189,14 +189,14 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
     }
 
     private interface Change {
-        boolean apply(Session session, long number) throws SQLException;
+        boolean apply(SqlSession session, long number) throws SQLException;
     }
 
     /** Finds the message without a lock, because a write that reads the whole table would block all callers. */
     private boolean change(String id, Change change) {
         String query = "SELECT seq FROM " + sql.messages + " WHERE id = ?";
         List<Long> found = list(row -> row.getLong(1), query, MessageLimits.name("id", id));
-        boolean isChanged = !found.isEmpty() && lane.call(REPEATS, session -> change.apply(session, found.get(0)));
+        boolean isChanged = !found.isEmpty() && executor.call(REPEATS, session -> change.apply(session, found.get(0)));
         wake.run();
         return isChanged;
     }
@@ -209,7 +209,7 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
                 row -> new SkippedRow(
                         row.getString(2),
                         row.getString(3),
-                        new Key(row.getBytes(4)).text(),
+                        new MessageKey(row.getBytes(4)).text(),
                         Instant.ofEpochMilli(row.getLong(5)),
                         row.getInt(6),
                         text(row.getBytes(7)),
@@ -226,7 +226,7 @@ final class SqlOutboxAdmin implements OutboxAdmin, Cause.Source {
     }
 
     private <T> List<T> list(Statements.Row<T> reader, String query, Object... arguments) {
-        return lane.call(REPEATS, session -> session.list(reader, query, arguments));
+        return executor.call(REPEATS, session -> session.list(reader, query, arguments));
     }
 
     private static Matcher position(Pattern form, String after) {

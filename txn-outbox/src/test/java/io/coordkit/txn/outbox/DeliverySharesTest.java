@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.Shares;
+import io.coordkit.internal.FairShares;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Outbox;
 import java.sql.Connection;
@@ -44,7 +44,7 @@ class DeliverySharesTest extends Deliveries {
                 Database.run(shop, "UPDATE hot SET n = n + 1");
             });
             awaitArrival("bad 0");
-            take(Shares.STALL.multipliedBy(2));
+            take(FairShares.STALL.multipliedBy(2));
 
             outbox.deliverTo("other", message -> arrived.add("read " + Database.run(shop, "SELECT n FROM hot")));
             send(outbox, "other", "k");
@@ -68,7 +68,7 @@ class DeliverySharesTest extends Deliveries {
 
         sendBad(outbox, 120);
         await("a first attempt that hangs", () -> arrived.size() > concurrency);
-        take(Shares.STALL.plusMillis(500));
+        take(FairShares.STALL.plusMillis(500));
         assertThat(arrived).filteredOn(key -> key.startsWith("bad")).hasSize(concurrency);
     }
 

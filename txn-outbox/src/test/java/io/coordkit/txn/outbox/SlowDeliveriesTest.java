@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.Suspects;
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxEvent;
@@ -64,7 +64,8 @@ class SlowDeliveriesTest extends Deliveries {
     void returnAfterTheInterruptOfAClose_acknowledgesNothing_andCountsNoDeath() throws Exception {
         Outbox outbox = open(quick(pool));
         send(outbox, "mail", "k");
-        Database.run(pool, "UPDATE coordkit_outbox SET claim = " + Deaths.newClaim(Suspects.MAX_DEATHS - 1));
+        Database.run(
+                pool, "UPDATE coordkit_outbox SET claim = " + DeliveryCrashes.newClaim(CrashSuspects.MAX_DEATHS - 1));
         outbox.deliverTo("mail", message -> {
             arrived.add("began");
             returnAtTheInterrupt();
@@ -72,8 +73,8 @@ class SlowDeliveriesTest extends Deliveries {
         awaitArrival("began");
         closeAtOnce(outbox);
 
-        assertThat(Deaths.before(Database.run(pool, "SELECT claim FROM coordkit_outbox")))
-                .isEqualTo(Suspects.MAX_DEATHS - 1);
+        assertThat(DeliveryCrashes.before(Database.run(pool, "SELECT claim FROM coordkit_outbox")))
+                .isEqualTo(CrashSuspects.MAX_DEATHS - 1);
         open(quick(pool)).deliverTo("mail", message -> arrived.add("attempt " + message.attempt()));
         awaitArrival("attempt 1");
     }

@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.Suspects;
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.internal.StoppedMessages;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SuspectsTest extends Deliveries {
 
     private static void die(HikariDataSource pool, int times) {
-        Database.run(pool, "UPDATE coordkit_outbox SET due_ms = 1, claim = " + Deaths.newClaim(times - 1));
+        Database.run(pool, "UPDATE coordkit_outbox SET due_ms = 1, claim = " + DeliveryCrashes.newClaim(times - 1));
     }
 
     @Test
@@ -35,7 +35,7 @@ class SuspectsTest extends Deliveries {
         outbox.deliverTo("other", receiver);
 
         awaitArrival("suspect");
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Suspects.FIRST_TURN);
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(CrashSuspects.FIRST_TURN);
     }
 
     @Test
@@ -68,7 +68,7 @@ class SuspectsTest extends Deliveries {
         List<Integer> deaths = new CopyOnWriteArrayList<>();
         String next = send(outbox, "mail", "k");
         outbox.deliverTo("mail", message -> {
-            deaths.add(Deaths.before(Database.run(pool, "SELECT claim FROM coordkit_outbox ORDER BY seq")));
+            deaths.add(DeliveryCrashes.before(Database.run(pool, "SELECT claim FROM coordkit_outbox ORDER BY seq")));
             arrived.add(message.id());
         });
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Collects the warnings about deliveries until it is closed. */
 final class Warnings implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final Logger log = Logger.getLogger(Calls.class.getName());
+    private final Logger log = Logger.getLogger(DestinationCalls.class.getName());
 
     Warnings() {
         log.setLevel(Level.WARNING);

@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.Suspects;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.internal.CrashSuspects;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.core.internal.GuardedCalls;
@@ -26,14 +26,14 @@ final class CountedRepeats {
 
     private static final Logger log = LoggerFactory.getLogger(GuardedSagaParticipant.class);
 
-    private final Lane database;
-    private final GuardTable table;
-    private final Suspects suspects = new Suspects();
+    private final SqlExecutor database;
+    private final SagaGuardTable table;
+    private final CrashSuspects suspects = new CrashSuspects();
 
     /** The counts of repeats that have returned, but that could not be deleted. They are no deaths. */
     private final Set<List<String>> outdated = ConcurrentHashMap.newKeySet();
 
-    CountedRepeats(Lane database, GuardTable table) {
+    CountedRepeats(SqlExecutor database, SagaGuardTable table) {
         this.database = database;
         this.table = table;
     }
@@ -53,8 +53,8 @@ final class CountedRepeats {
             delete(call, counter);
         }
         int deaths = 1 + database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.repeats(sql, call, counter));
-        if (deaths >= Suspects.MAX_DEATHS) {
-            return GuardRow.refuse(
+        if (deaths >= CrashSuspects.MAX_DEATHS) {
+            return SagaGuardRow.refuse(
                     BranchReply.Code.UNSUPPORTED, KILLS + ": " + (deaths - 1) + " repeats began, and never returned");
         }
         if (!suspects.admit(call, deaths)) {

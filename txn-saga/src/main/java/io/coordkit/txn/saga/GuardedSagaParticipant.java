@@ -1,10 +1,10 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.internal.LogContext;
-import io.coordkit.internal.Stages;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.ParticipantSteps;
@@ -47,21 +47,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owner {
     private final String name;
-    private final Guard guard;
+    private final SagaGuard guard;
     private final GuardedCalls calls;
     private final CountedRepeats repeats;
-    private final GuardPurge purge;
+    private final SagaGuardPurge purge;
     private final ParticipantWorkers workers;
-    private final Lane database;
+    private final SqlExecutor database;
 
     GuardedSagaParticipant(
             String name,
-            Guard guard,
+            SagaGuard guard,
             GuardedCalls calls,
             CountedRepeats repeats,
-            GuardPurge purge,
+            SagaGuardPurge purge,
             ParticipantWorkers workers,
-            Lane database) {
+            SqlExecutor database) {
         this.name = name;
         this.guard = guard;
         this.calls = calls;
@@ -139,7 +139,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
-        return Stages.map(
+        return CancellableStages.map(
                 answer(call, "compensate", QueuedCall.compensation(call), () -> guard.compensate(call)),
                 TryReply::reply);
     }

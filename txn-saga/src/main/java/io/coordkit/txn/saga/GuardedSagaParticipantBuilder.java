@@ -2,13 +2,13 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.core.internal.GuardedCalls;
@@ -84,23 +84,24 @@ public final class GuardedSagaParticipantBuilder {
      * @throws BackendUnreachableException if the database does not answer
      */
     public GuardedSagaParticipant open() {
-        Framework framework = Framework.onClassPath();
+        ApplicationFramework framework = ApplicationFramework.onClassPath();
         logic.requireSynchronous(framework);
-        record Found(Dialect dialect, Table table) {}
+        record Found(Dialect dialect, QualifiedTable table) {}
         SqlClient client = new SqlClient(dataSource, "The participant's database");
         Found found = client.start(schema, (session, tables) -> {
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
-            return new Found(session.dialect(), tables.ensure(session, GuardTable.NAME, GuardedSagaParticipant.class));
+            return new Found(
+                    session.dialect(), tables.ensure(session, SagaGuardTable.NAME, GuardedSagaParticipant.class));
         });
         UserCodeRunner runner = new UserCodeRunner(client, framework);
         runner.reserve();
-        Lane database = runner.lane();
-        GuardTable table = new GuardTable(found.dialect(), found.table(), logic.name());
-        Guard guard = new Guard(table, runner, logic, retention);
+        SqlExecutor database = runner.executor();
+        SagaGuardTable table = new SagaGuardTable(found.dialect(), found.table(), logic.name());
+        SagaGuard guard = new SagaGuard(table, runner, logic, retention);
         ShareLimit limit = threads.orElseGet(() -> ParticipantWorkers.limitOn(database));
         ParticipantWorkers workers = new ParticipantWorkers(
                 logic.name(), () -> new SharedPool(client.threads(), "coordkit-saga-participant", limit), true);
-        GuardPurge purge = new GuardPurge(database, table, retention, client.threads());
+        SagaGuardPurge purge = new SagaGuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(
                 logic.name(),

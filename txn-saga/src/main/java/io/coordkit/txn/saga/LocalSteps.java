@@ -2,7 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.sql.SqlErrors;
@@ -18,7 +18,8 @@ import java.time.Duration;
  */
 @SuppressWarnings("deprecation")
 final class LocalSteps {
-    private static final Repeats AFTER_CONTENTION = new Repeats(Duration.ofSeconds(1), 3, SqlErrors::isContention);
+    private static final SqlRetryPolicy AFTER_CONTENTION =
+            new SqlRetryPolicy(Duration.ofSeconds(1), 3, SqlErrors::isContention);
 
     private final SagaTable table;
     private final UserCodeRunner runner;

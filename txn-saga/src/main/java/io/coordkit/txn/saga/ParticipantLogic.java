@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantType;
@@ -8,7 +8,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.GuardedCalls;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +30,7 @@ record ParticipantLogic<Q, R>(
         return type.name();
     }
 
-    void requireSynchronous(Framework framework) {
+    void requireSynchronous(ApplicationFramework framework) {
         String shown = "Participant '" + name() + "'";
         framework.requireSynchronous(shown, action, GuardedSagaParticipant.Action.class);
         if (compensation != null) {
@@ -42,7 +42,7 @@ record ParticipantLogic<Q, R>(
     Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
         Q request;
         try {
-            request = Values.readNew(type.request(), call.request().toByteArray());
+            request = PayloadChecks.readNew(type.request(), call.request().toByteArray());
         } catch (IOException e) {
             throw unsupported(call + " has a request that cannot be read: " + e.getMessage());
         }
@@ -53,7 +53,7 @@ record ParticipantLogic<Q, R>(
                 lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
         try {
             return type.result()
-                    .map(codec -> Payload.of(Values.writeReadable(
+                    .map(codec -> Payload.of(PayloadChecks.writeReadable(
                             codec, result.orElseThrow(() -> new IllegalStateException("the action returned null")))));
         } catch (RuntimeException e) {
             throw unsupported(call + " is rolled back, because its result cannot be stored: " + e.getMessage()
@@ -61,7 +61,7 @@ record ParticipantLogic<Q, R>(
         }
     }
 
-    void compensate(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark, GuardRow row)
+    void compensate(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark, SagaGuardRow row)
             throws SQLException {
         GuardedSagaParticipant.Compensation<Q, R> undo = compensation;
         if (undo == null) {

@@ -2,8 +2,8 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +21,10 @@ final class ProcessTable {
 
     private static final Duration CLOSE_MEMORY = Duration.ofDays(7);
 
-    private final Table table;
+    private final QualifiedTable table;
     private final String now;
 
-    ProcessTable(Dialect dialect, Table table) {
+    ProcessTable(Dialect dialect, QualifiedTable table) {
         this.table = table;
         this.now = dialect.nowMillis();
     }

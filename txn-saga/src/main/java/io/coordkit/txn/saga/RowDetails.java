@@ -2,7 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A row as an operator sees it. Immutable. */
-record RowDetails(SagaRow row) implements SagaDetails, Cause.Item {
+record RowDetails(SagaRow row) implements SagaDetails, AttentionCause.Item {
     private static final Pattern TRACE = Pattern.compile("00-([0-9a-f]{32})-.*");
 
     private record StoredStep(String name, String kind, String role, String participant, String state)

@@ -1,11 +1,11 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.sql.OldestRow;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.saga.SagaState;
-import io.coordkit.txn.internal.Cause;
-import io.coordkit.txn.internal.Cause.Kind;
+import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.AttentionCause.Kind;
 import io.coordkit.txn.saga.SagaRow.Attention;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Lets the database count the sagas that have stopped, and those that no process can continue. */
-record SagaCauses(Table table, SagaTable sagas, ProcessTable processes) {
+record SagaCauses(QualifiedTable table, SagaTable sagas, ProcessTable processes) {
     private static final String COLUMNS = "name, version, plan, step_no, state, attention";
 
     private record Group(
@@ -28,20 +28,20 @@ record SagaCauses(Table table, SagaTable sagas, ProcessTable processes) {
             long count,
             OldestRow oldest) {}
 
-    List<Cause> count(Statements sql) throws SQLException {
+    List<AttentionCause> count(Statements sql) throws SQLException {
         List<Group> groups = sql.list(
                 SagaCauses::group,
                 "SELECT " + COLUMNS + ", COUNT(*), MIN(" + OldestRow.sortKey("COALESCE(attention_ms, started_ms)", "id")
                         + ") FROM " + table + " WHERE " + SagaQueues.OPEN + " GROUP BY " + COLUMNS);
         Set<String> living = processes.livingPlans(sql);
-        List<Cause> causes = new ArrayList<>();
+        List<AttentionCause> causes = new ArrayList<>();
         for (Group group : groups) {
             if (group.attention() != Attention.NONE) {
                 causes.add(stopped(sql, group));
             } else if (!living.contains(group.plan())) {
                 String text = "Saga '" + group.name() + "': no running process has registered version "
                         + group.version() + " with these steps";
-                causes.add(new Cause(text, Kind.PROCESS, group.name(), group.count(), example(group, "")));
+                causes.add(new AttentionCause(text, Kind.PROCESS, group.name(), group.count(), example(group, "")));
             }
         }
         return causes;
@@ -59,13 +59,13 @@ record SagaCauses(Table table, SagaTable sagas, ProcessTable processes) {
                 OldestRow.parse(row.getString(8)));
     }
 
-    private Cause stopped(Statements sql, Group group) throws SQLException {
+    private AttentionCause stopped(Statements sql, Group group) throws SQLException {
         Optional<SagaRow> oldest = sagas
                 .select(sql, false, " WHERE id = ?", group.oldest().key())
                 .stream()
                 .findFirst();
         StepList steps = oldest.map(row -> row.start.steps()).orElse(new StepList(List.of()));
-        return new Cause(
+        return new AttentionCause(
                 text(group.name(), steps, group.step(), group.state(), group.attention()),
                 group.attention() == Attention.FAILED ? Kind.REPAIR : Kind.CHECK,
                 group.name(),
@@ -73,8 +73,8 @@ record SagaCauses(Table table, SagaTable sagas, ProcessTable processes) {
                 example(group, oldest.map(row -> row.lastError).orElse("")));
     }
 
-    private static Cause.Example example(Group group, String error) {
-        return new Cause.Example(group.oldest().key(), group.oldest().time(), error);
+    private static AttentionCause.Example example(Group group, String error) {
+        return new AttentionCause.Example(group.oldest().key(), group.oldest().time(), error);
     }
 
     /** Returns the cause of one saga; empty if it needs no attention. */

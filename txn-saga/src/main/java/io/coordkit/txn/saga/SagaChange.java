@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Suspects;
 import io.coordkit.saga.SagaState;
 import io.coordkit.txn.saga.StepNotes.Note;
 import io.coordkit.txn.spi.BranchReply;
@@ -168,7 +168,7 @@ final class SagaChange {
 
     /** An operator lets the saga continue. A step that still kills its process stops again after one more death. */
     SagaChange resume() {
-        return note(Note.DEATHS, Math.min(after.note(Note.DEATHS), Suspects.MAX_DEATHS - 1))
+        return note(Note.DEATHS, Math.min(after.note(Note.DEATHS), CrashSuspects.MAX_DEATHS - 1))
                 .forgetFailures()
                 .release(Duration.ZERO);
     }

@@ -2,7 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -35,7 +35,7 @@ final class SagaCleanup {
     private final SagaReports reports;
     private final BackgroundLoop loop;
     private final ThreadPoolExecutor callers;
-    private final PurgePace pace = new PurgePace(System::nanoTime);
+    private final PurgeRateLimit pace = new PurgeRateLimit(System::nanoTime);
 
     /** The queues that a thread works on. So a participant that hangs delays only its own queues. */
     private final Set<String> busy = ConcurrentHashMap.newKeySet();

@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.Suspects;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.CrashSuspects;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -163,7 +163,8 @@ final class SagaDispatcher {
             return List.of();
         }
         limits.put(settled, SETTLED_PAGE);
-        Setting setting = isRecent(lastBacklog) ? SagaQueues.forBacklog(store.dialect()) : Setting.NONE;
+        StatementSetting setting =
+                isRecent(lastBacklog) ? SagaQueues.forBacklog(store.dialect()) : StatementSetting.NONE;
         List<SagaQueues.Candidate> found =
                 store.call(sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
         found.stream()
@@ -225,6 +226,6 @@ final class SagaDispatcher {
     /** A suspect that waits for its turn never has an owner, so that it is not counted if this process dies. */
     private SagaChange claimOrPostpone(SagaRow row, SagaTask task, boolean hasOwnerDied) {
         SagaChange change = hasOwnerDied ? new SagaChange(row).count(Note.DEATHS) : new SagaChange(row);
-        return task.mustWaitForTurn(change.after) ? change.release(Suspects.pause()) : change.claim(engine.owner);
+        return task.mustWaitForTurn(change.after) ? change.release(CrashSuspects.pause()) : change.claim(engine.owner);
     }
 }

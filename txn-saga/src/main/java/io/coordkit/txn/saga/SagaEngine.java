@@ -4,10 +4,10 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.BoundedClose;
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Suspects;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
@@ -48,7 +48,7 @@ final class SagaEngine {
     final WorkGate gate = WorkGate.forStartedWork("The engine of the sagas");
     final SagaDispatcher dispatcher;
     final SagaAdmin admin;
-    final Suspects suspects = new Suspects();
+    final CrashSuspects suspects = new CrashSuspects();
 
     /** The registered definitions, by their key. */
     final Map<String, SagaPlan<?>> plans = new ConcurrentHashMap<>();
@@ -91,7 +91,7 @@ final class SagaEngine {
 
     void start() {
         runner.reserve();
-        store.lane().reserve();
+        store.executor().reserve();
         renewals.start();
         dispatcher.start();
         cleanup.start();
@@ -215,7 +215,7 @@ final class SagaEngine {
         } finally {
             leaseLock.unlock();
             runner.release();
-            store.lane().release();
+            store.executor().release();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.core.RetrySchedule;
@@ -19,4 +19,4 @@ record SagaOptions(
         ShareLimit localSteps,
         ShareLimit remoteSteps,
         ShareLimit outsideSteps,
-        Framework framework) {}
+        ApplicationFramework framework) {}

@@ -1,11 +1,11 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.ResultSet;
@@ -34,10 +34,10 @@ final class SagaQueues {
     private static final String FORGOTTEN = "z";
     private static final String CANDIDATE = "SELECT id, run_id, epoch, plan, step_no, owner, ";
 
-    private final Table table;
+    private final QualifiedTable table;
     private final String now;
 
-    SagaQueues(Dialect dialect, Table table) {
+    SagaQueues(Dialect dialect, QualifiedTable table) {
         this.table = table;
         this.now = dialect.nowMillis();
     }
@@ -65,10 +65,10 @@ final class SagaQueues {
      * A setting for {@link #due}. PostgreSQL's statistics do not know a new backlog, so it would read and sort all of it
      * for each page.
      */
-    static Setting forBacklog(Dialect dialect) {
+    static StatementSetting forBacklog(Dialect dialect) {
         return dialect.kind() == DatabaseKind.POSTGRESQL
-                ? new Setting("SELECT set_config('enable_sort', 'off', true)", "")
-                : Setting.NONE;
+                ? new StatementSetting("SELECT set_config('enable_sort', 'off', true)", "")
+                : StatementSetting.NONE;
     }
 
     /** Returns the first sagas of each group of queues, as far as they are due within the given time. */
@@ -157,7 +157,7 @@ final class SagaQueues {
         String old = "queue = '" + FORGOTTEN + "' AND due_ms < " + now + " - ?";
         return new OldRows(table, List.of("id"), old, List.of(retention.toMillis()))
                 .oldestFirst("queue, due_ms")
-                .deleteSome(sql, PurgePace.BATCH);
+                .deleteSome(sql, PurgeRateLimit.BATCH);
     }
 
     /** The open sagas of one plan. */

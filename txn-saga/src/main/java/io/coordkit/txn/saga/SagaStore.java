@@ -3,12 +3,12 @@ package io.coordkit.txn.saga;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,15 +17,15 @@ import javax.sql.DataSource;
 /** The database of the sagas. Thread-safe. */
 record SagaStore(
         SqlClient client,
-        Lane lane,
+        SqlExecutor executor,
         Dialect dialect,
         SagaTable sagas,
         SagaQueues queues,
         ProcessTable processes,
-        Table table) {
+        QualifiedTable table) {
     static final String DATABASE = "The database of the sagas";
 
-    private static final Repeats AFTER_CONTENTION = Repeats.afterContention(Duration.ofSeconds(5));
+    private static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(Duration.ofSeconds(5));
     private static final Duration LONGEST_CHANGE = Duration.ofSeconds(30);
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(200));
 
@@ -33,11 +33,11 @@ record SagaStore(
     static SagaStore open(DataSource source, Optional<String> schema, boolean creates) {
         SqlClient client = new SqlClient(source, DATABASE);
         SqlClient.Start<SagaStore> start = (sql, tables) -> {
-            Tables.requireEmptyTexts(sql);
-            Table sagas = tables.ensure(sql, SagaTable.NAME, SqlSagas.class);
+            TableCatalog.requireEmptyTexts(sql);
+            QualifiedTable sagas = tables.ensure(sql, SagaTable.NAME, SqlSagas.class);
             return new SagaStore(
                     client,
-                    client.lane(Lane.Use.STATEMENTS, Limits.MINUTE),
+                    client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE),
                     sql.dialect(),
                     new SagaTable(sql, sagas),
                     new SagaQueues(sql.dialect(), sagas),
@@ -48,8 +48,8 @@ record SagaStore(
     }
 
     /** Runs statements in auto-commit mode, and repeats them after a conflict. */
-    <T> T call(Lane.Work<T> work) {
-        return lane.call(AFTER_CONTENTION, work);
+    <T> T call(SqlExecutor.Work<T> work) {
+        return executor.call(AFTER_CONTENTION, work);
     }
 
     Optional<SagaRow> find(String id) {

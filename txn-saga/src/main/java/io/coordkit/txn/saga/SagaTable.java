@@ -1,9 +1,9 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.sql.CountedRows;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -30,12 +30,12 @@ final class SagaTable {
                     + " state, step_no, done, owner, due_ms, called_ms, doubt, attempts, last_error, attention, attention_ms, cause,"
                     + " business_code, reason, changes";
 
-    private final Table table;
+    private final QualifiedTable table;
     private final String now;
     private final String skipLocked;
     private final String insertUpToDeadline;
 
-    SagaTable(Statements sql, Table table) {
+    SagaTable(Statements sql, QualifiedTable table) {
         this.table = table;
         this.now = sql.dialect().nowMillis();
         this.skipLocked = canSkipLocked(sql, table) ? " SKIP LOCKED" : "";
@@ -47,7 +47,7 @@ final class SagaTable {
     }
 
     /** The dialect of H2 promises less than newer versions can do. */
-    private static boolean canSkipLocked(Statements sql, Table table) {
+    private static boolean canSkipLocked(Statements sql, QualifiedTable table) {
         try {
             if (sql.dialect().skipLocked().isEmpty()) {
                 sql.execute("SELECT id FROM " + table + " WHERE 1 = 0 FOR UPDATE SKIP LOCKED");
@@ -85,7 +85,7 @@ final class SagaTable {
                 sql.update(insertOf(row), valuesOf(row));
                 return row;
             } catch (SQLException e) {
-                if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+                if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                     throw e;
                 }
             }
@@ -112,14 +112,14 @@ final class SagaTable {
                     ? row
                     : select(sql, true, " WHERE id = ? FOR UPDATE", row.id()).get(0);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.CONFLICT) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.CONFLICT) {
                 throw e;
             }
             throw new SQLTransactionRollbackException(
                     "Saga '" + row.id()
                             + "' cannot start in this transaction. Probably another transaction has started"
                             + " it since this one began. Roll back and repeat, or use READ COMMITTED. Cause: "
-                            + Failure.reason(e),
+                            + SqlFailureKind.reason(e),
                     e.getSQLState(),
                     e.getErrorCode(),
                     e);

@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Suspects;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,20 +121,22 @@ final class SagaTask {
         if (!engine.isRunning() || row.needsAttention()) {
             return Optional.of(new SagaChange(row).release(Duration.ZERO));
         }
-        if (row.note(Note.DEATHS) >= Suspects.MAX_DEATHS) {
+        if (row.note(Note.DEATHS) >= CrashSuspects.MAX_DEATHS) {
             return Optional.of(new SagaChange(row)
                     .stop(
                             SagaRow.Attention.FAILED,
-                            Suspects.MAX_DEATHS + " processes have died or lost their lease during this call. It"
+                            CrashSuspects.MAX_DEATHS + " processes have died or lost their lease during this call. It"
                                     + " probably kills its process, for example by using up the memory"));
         }
-        return mustWaitForTurn(row) ? Optional.of(new SagaChange(row).release(Suspects.pause())) : Optional.empty();
+        return mustWaitForTurn(row)
+                ? Optional.of(new SagaChange(row).release(CrashSuspects.pause()))
+                : Optional.empty();
     }
 
-    /** Takes the turn among the {@link Suspects}, if the next call needs it and it is free. */
+    /** Takes the turn among the {@link CrashSuspects}, if the next call needs it and it is free. */
     boolean mustWaitForTurn(SagaRow row) {
         int deaths = row.note(Note.DEATHS);
-        return deaths < Suspects.MAX_DEATHS && !row.isOverdue() && !engine.suspects.admit(this, deaths);
+        return deaths < CrashSuspects.MAX_DEATHS && !row.isOverdue() && !engine.suspects.admit(this, deaths);
     }
 
     private Optional<SagaChange> proceed(SagaRow row, StepPool needed) {

@@ -3,9 +3,9 @@ package io.coordkit.txn.saga;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.Rehearsal;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.DryRun;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.observe.CoordObserver;
@@ -80,8 +80,8 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("coordkit.sagas: " + e.getMessage(), e);
             }
-            Rehearsal.end(settings);
-            return builder.open(Framework.of(settings), () -> closeAll(opened));
+            DryRun.end(settings);
+            return builder.open(ApplicationFramework.of(settings), () -> closeAll(opened));
         });
     }
 
@@ -150,7 +150,7 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
                     settings.fullKey("database") + " must be a JDBC URL, or app: with the name of a DataSource");
         }
         OwnPool pool = OwnPool.open(
-                new UrlSource(uri, Login.of(settings, "", uri), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
+                new UrlSource(uri, DriverLogin.of(settings, "", uri), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
                 "coordkit-sagas",
                 connections,
                 ANSWER_TIMEOUT,

@@ -7,7 +7,7 @@ import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.internal.SagaNames;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operations for operators. They change only the database, where the processes find them. Thread-safe. */
-final class SqlSagaAdmin implements SagaAdmin, Cause.Source {
+final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
     private static final Pattern NEXT = Pattern.compile("([0-9]{1,18})-([!-~]{1,64})");
     private static final String TOOK_EFFECT = "took-effect";
@@ -123,7 +123,7 @@ final class SqlSagaAdmin implements SagaAdmin, Cause.Source {
     }
 
     @Override
-    public List<Cause> causes() {
+    public List<AttentionCause> causes() {
         return store.call(new SagaCauses(store.table(), store.sagas(), store.processes())::count);
     }
 

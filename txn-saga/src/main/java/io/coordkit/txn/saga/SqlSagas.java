@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.Coordkit;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
@@ -147,10 +147,10 @@ public final class SqlSagas {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public Sagas open() {
-            return open(Framework.onClassPath(), () -> {});
+            return open(ApplicationFramework.onClassPath(), () -> {});
         }
 
-        Sagas open(Framework framework, Runnable afterClose) {
+        Sagas open(ApplicationFramework framework, Runnable afterClose) {
             SagaStore store = SagaStore.open(source, schema, true);
             SagaOptions options = new SagaOptions(
                     Map.copyOf(participants),
@@ -162,7 +162,7 @@ public final class SqlSagas {
                     maxAttempts,
                     threads.map(ShareLimit::exactly).orElseGet(() -> ShareLimit.withExtras(defaultThreads(store))),
                     permits.orElseGet(() -> ShareLimit.withExtras(DEFAULT_PERMITS)),
-                    permits.orElseGet(() -> ShareLimit.growing(DEFAULT_PERMITS, store.lane()::connectionsInUse)),
+                    permits.orElseGet(() -> ShareLimit.growing(DEFAULT_PERMITS, store.executor()::connectionsInUse)),
                     framework);
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
@@ -171,7 +171,7 @@ public final class SqlSagas {
 
         /** Slow steps must not take the connections that the application and the renewals of the lease need. */
         private static int defaultThreads(SagaStore store) {
-            return store.lane()
+            return store.executor()
                     .poolSize()
                     .map(size -> Math.max(1, Math.min(DEFAULT_THREADS, size / 2)))
                     .orElse(DEFAULT_THREADS);

@@ -2,7 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
@@ -11,7 +11,7 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -117,7 +117,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
             return run;
         } catch (SQLException e) {
             throw new TxnException(
-                    "Saga '" + id + "' could not be stored: " + Failure.reason(e) + ". Roll the transaction back", e);
+                    "Saga '" + id + "' could not be stored: " + SqlFailureKind.reason(e)
+                            + ". Roll the transaction back",
+                    e);
         }
     }
 
@@ -143,7 +145,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private static <I> SagaRow newRow(SagaPlan<?> plan, Saga<I> definition, String id, I input) {
-        byte[] bytes = Values.writeReadable(definition.input(), Objects.requireNonNull(input, "input"));
+        byte[] bytes = PayloadChecks.writeReadable(definition.input(), Objects.requireNonNull(input, "input"));
         if (bytes.length > Payload.MAX_BYTES) {
             throw new IllegalArgumentException(
                     "The input of a saga may take 1 MiB, but has " + bytes.length + " bytes");

@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.jdbc.internal.runner.LentConnection;
@@ -14,7 +14,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.io.IOException;
@@ -105,7 +105,7 @@ final class StepAttempt<I> {
         try {
             if (step.result().isPresent()) {
                 byte[] result = StepResults.bytes(row, step).orElseThrow(() -> new IOException("none was given"));
-                Values.readNew(step.result().get(), result);
+                PayloadChecks.readNew(step.result().get(), result);
             }
             return new StuckCall(row).accepted();
         } catch (IOException | RuntimeException e) {
@@ -114,7 +114,7 @@ final class StepAttempt<I> {
                             SagaRow.Attention.NO_RESULT,
                             "The action took effect, but the step needs a result that its codec can read. Settle it"
                                     + " again, with the result. Cause: "
-                                    + LogText.brief(Secrets.hide(LogText.printable(e))));
+                                    + LogText.brief(SecretMasking.hide(LogText.printable(e))));
         }
     }
 
@@ -213,7 +213,7 @@ final class StepAttempt<I> {
                         null))
                 .toByteArray();
         StepResults.decode(
-                bytes -> Values.readNew(type.result().get(), bytes),
+                bytes -> PayloadChecks.readNew(type.result().get(), bytes),
                 result.clone(),
                 "Participant '" + type.name() + "' has acted, but its result");
         return acted(result);
@@ -244,7 +244,7 @@ final class StepAttempt<I> {
         if (engine.gate.hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
             return new SagaChange(row).release(Duration.ZERO);
         }
-        Throwable shown = Secrets.hide(LogText.printable(failure));
+        Throwable shown = SecretMasking.hide(LogText.printable(failure));
         String error = LogText.brief(shown);
         Optional<SagaChange> unusual = Optional.ofNullable(remoteCall).flatMap(call -> call.unusual(failure, error));
         if (unusual.isPresent()) {

@@ -4,7 +4,7 @@ import io.coordkit.internal.LogText;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -83,6 +83,6 @@ final class StepResults {
         if (result == null) {
             throw new IllegalArgumentException("The action returned null, but its step has a result");
         }
-        return Values.writeReadable(step.result().get(), result);
+        return PayloadChecks.writeReadable(step.result().get(), result);
     }
 }

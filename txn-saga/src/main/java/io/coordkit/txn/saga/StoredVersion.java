@@ -4,7 +4,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
@@ -50,7 +50,7 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
 
     /** A codec that writes other bytes each time, for example to encrypt them, may have written any bytes. */
     private static <R> boolean mayHaveWritten(Codec<R> codec, byte[] bytes) throws IOException {
-        R value = Values.readNew(codec, bytes.clone());
+        R value = PayloadChecks.readNew(codec, bytes.clone());
         if (codec instanceof ExactReader<?> exact) {
             return exact.hasAllProperties(bytes);
         }
@@ -89,7 +89,8 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
         if (own.read(row.input.clone()).getClass() == type && type.getTypeParameters().length == 0) {
             return isSame(own, row.input, input);
         }
-        return holds(() -> isSame(own, row.input, input)) || isSame(own, row.input, Values.readNew(own, written));
+        return holds(() -> isSame(own, row.input, input))
+                || isSame(own, row.input, PayloadChecks.readNew(own, written));
     }
 
     /** Compares bytes unless they differ at each write, because {@code equals} may be missing or see only an id. */

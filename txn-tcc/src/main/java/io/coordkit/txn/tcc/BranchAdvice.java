@@ -3,7 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

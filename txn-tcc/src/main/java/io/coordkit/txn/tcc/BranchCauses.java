@@ -2,8 +2,8 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.OldestRow;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.txn.internal.Cause;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Lets the database count the branches that need attention. It reads the same rows as {@link NotesTable#list}. */
-record BranchCauses(GuardLayout layout) {
+record BranchCauses(TccGuardLayout layout) {
     /** The lines of the notes before the last error. They have only a few different values. */
     private static final String HEAD =
             "SUBSTRING(SUBSTRING(notes FROM 1 FOR GREATEST(0, POSITION('error ' IN notes) - 1)) FROM 1 FOR 200)";
@@ -19,7 +19,7 @@ record BranchCauses(GuardLayout layout) {
     private record Group(String participant, String cause, long count, OldestRow oldest) {}
 
     /** @param participant empty for all participants of the table */
-    List<Cause> count(Statements sql, Optional<String> participant) throws SQLException {
+    List<AttentionCause> count(Statements sql, Optional<String> participant) throws SQLException {
         String open = "SELECT participant, state, CASE WHEN deadline_ms < "
                 + layout.dialect().nowMillis() + " - " + BranchAdvice.OVERDUE.toMillis()
                 + " THEN 1 ELSE 0 END AS overdue, "
@@ -34,7 +34,7 @@ record BranchCauses(GuardLayout layout) {
                         + " UNION ALL " + open + NotesTable.STOPPED + ") b GROUP BY " + columns + " ORDER BY oldest",
                 names,
                 names);
-        List<Cause> causes = new ArrayList<>();
+        List<AttentionCause> causes = new ArrayList<>();
         for (Group group : groups) {
             if (!group.cause().isEmpty()) {
                 // Each number of failures is a group, but only the oldest branch of a cause is shown.
@@ -43,11 +43,12 @@ record BranchCauses(GuardLayout layout) {
                 String[] parts = group.oldest().key().split(" ", 2);
                 BranchKey key = new BranchKey(parts[0], parts[1]);
                 Optional<StoredBranch> branch = isFirst ? new NotesTable(layout).find(sql, key) : Optional.empty();
-                Cause.Example oldest = new Cause.Example(
+                AttentionCause.Example oldest = new AttentionCause.Example(
                         key.toString(),
                         group.oldest().time(),
                         branch.map(StoredBranch::lastError).orElse(""));
-                causes.add(new Cause(group.cause(), Cause.Kind.CHECK, group.participant(), group.count(), oldest));
+                causes.add(new AttentionCause(
+                        group.cause(), AttentionCause.Kind.CHECK, group.participant(), group.count(), oldest));
             }
         }
         return causes;

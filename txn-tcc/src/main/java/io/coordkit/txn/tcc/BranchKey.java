@@ -26,7 +26,7 @@ record BranchKey(String gid, String branch) {
         return new BranchKey(TxnNames.gid(id.substring(0, slash)), TxnNames.branch(branch));
     }
 
-    /** The arguments of {@link GuardTable#ONE}. */
+    /** The arguments of {@link TccGuardTable#ONE}. */
     List<String> values() {
         return List.of(gid, branch);
     }

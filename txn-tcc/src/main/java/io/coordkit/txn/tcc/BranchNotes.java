@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class BranchNotes {
         return failures >= FAILURES_FOR_ATTENTION;
     }
 
-    /** Whether an open outside branch has the state {@link GuardRow#OPEN_WITH_NOTES}. */
+    /** Whether an open outside branch has the state {@link TccGuardRow#OPEN_WITH_NOTES}. */
     boolean mustBeRead() {
         return settlements > 0 || keepsFailing();
     }

@@ -1,8 +1,8 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.PurgePace;
-import io.coordkit.internal.sql.Table;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.BranchAdmin;
@@ -16,46 +16,52 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs each call in one local transaction with its {@link Guard}, and repeats it after a deadlock. Thread-safe. */
-final class GuardedBranches implements Branches {
+/** Runs each call in one local transaction with its {@link TccGuard}, and repeats it after a deadlock. Thread-safe. */
+final class GuardedBranches implements ParticipantBranches {
     private final UserCodeRunner runner;
-    private final Guard<?, ?> guard;
+    private final TccGuard<?, ?> guard;
     private final ReservationTable reservations;
-    private final PurgePace pace;
+    private final PurgeRateLimit pace;
     private final GuardedCalls calls;
     private final ReservationSweeper sweeper;
     private final RepeatedEnds repeats;
     private final BranchAdmin admin;
 
     private GuardedBranches(
-            ParticipantRuntime runtime, UserCodeRunner runner, Guard<?, ?> guard, GuardLayout layout, PurgePace pace) {
+            ParticipantRuntime runtime,
+            UserCodeRunner runner,
+            TccGuard<?, ?> guard,
+            TccGuardLayout layout,
+            PurgeRateLimit pace) {
         this.runner = runner;
         this.guard = guard;
         this.reservations = new ReservationTable(layout, runtime.name());
         this.pace = pace;
         this.calls = new GuardedCalls(reservations.turns());
-        RowTransactions rows = new RowTransactions(runner.lane(), reservations.turns());
+        RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
         this.repeats = new RepeatedEnds(runtime, rows, layout);
         this.admin = new SqlBranchAdmin(rows, layout, Optional.of(runtime.name()));
-        this.sweeper = ReservationSweeper.of(runtime, runner.lane(), reservations, pace, this);
+        this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, pace, this);
     }
 
-    static <Q, R> Branches open(ParticipantRuntime runtime, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
-        Framework framework = steps instanceof Framework.Source given ? given.framework() : Framework.onClassPath();
+    static <Q, R> ParticipantBranches open(ParticipantRuntime runtime, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
+        ApplicationFramework framework = steps instanceof ApplicationFramework.Source given
+                ? given.framework()
+                : ApplicationFramework.onClassPath();
         framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, TccSteps.class);
-        GuardLayout layout = runtime.client().start(runtime.schema(), (session, tables) -> {
-            Table table = tables.ensure(session, GuardTable.NAME, GuardedParticipant.class);
+        TccGuardLayout layout = runtime.client().start(runtime.schema(), (session, tables) -> {
+            QualifiedTable table = tables.ensure(session, TccGuardTable.NAME, GuardedParticipant.class);
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
-            return GuardLayout.complete(session, table, runtime.name(), codecs.hasResults());
+            return TccGuardLayout.complete(session, table, runtime.name(), codecs.hasResults());
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.reserve();
-        GuardTable table = new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
-        PurgePace pace = new PurgePace(runtime.scheduler()::nanoTime);
+        TccGuardTable table = new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
+        PurgeRateLimit pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
         GuardedBranches branches = new GuardedBranches(
                 runtime,
                 runner,
-                new Guard<>(table, steps, codecs, runtime.homes().keySet()),
+                new TccGuard<>(table, steps, codecs, runtime.homes().keySet()),
                 layout,
                 pace);
         branches.sweeper.start();
@@ -69,7 +75,7 @@ final class GuardedBranches implements Branches {
 
     @Override
     public List<Reservation> reservations(int limit) {
-        return runner.lane().call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.open(sql, limit));
+        return runner.executor().call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.open(sql, limit));
     }
 
     @Override
@@ -88,7 +94,8 @@ final class GuardedBranches implements Branches {
         } catch (OtherBranchException e) {
             return e.answer(
                     call,
-                    () -> runner.lane().call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.makeDue(sql, call)));
+                    () -> runner.executor()
+                            .call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.makeDue(sql, call)));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.CancellableStages;
 import io.coordkit.internal.LogContext;
-import io.coordkit.internal.Stages;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
@@ -56,13 +56,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Business logic runs on the participant's own daemon threads, which exist only while there is work. Thread-safe.
  */
 public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner, BranchAdmins {
-    private final Branches branches;
+    private final ParticipantBranches branches;
     private final ParticipantWorkers workers;
     private final Scheduler scheduler;
     private final @Nullable TryLocks locks;
 
     /** @param locks null if tries need no locks */
-    GuardedParticipant(Branches branches, ParticipantWorkers workers, Scheduler scheduler, @Nullable TryLocks locks) {
+    GuardedParticipant(
+            ParticipantBranches branches, ParticipantWorkers workers, Scheduler scheduler, @Nullable TryLocks locks) {
         this.branches = branches;
         this.workers = workers;
         this.scheduler = scheduler;
@@ -90,7 +91,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     @Deprecated(since = "0.1.0")
     public static <P> GuardedParticipantBuilder<P> on(
             DataSource dataSource, TccParticipant<P> business, PayloadReader<P> reader) {
-        Framework.onClassPath().requireSynchronous("The participant", business, TccParticipant.class);
+        ApplicationFramework.onClassPath().requireSynchronous("The participant", business, TccParticipant.class);
         TccSteps<P, Void> steps = TccSteps.of(
                 (step, payload) -> {
                     business.onTry(step.handle(), step.call(), payload);
@@ -139,7 +140,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
 
     @Override
     public CompletionStage<BranchReply> call(BranchCall call) {
-        return Stages.map(answer(call), TryReply::reply);
+        return CancellableStages.map(answer(call), TryReply::reply);
     }
 
     /** Refuses without running the try if the participant's type has no result. */

@@ -4,13 +4,13 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
-import io.coordkit.txn.core.internal.Locking;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
@@ -44,7 +44,7 @@ public final class GuardedParticipantBuilder<P> {
 
     private final DataSource dataSource;
     private final StepCodecs<P, ?> codecs;
-    private final Branches.Opener opener;
+    private final ParticipantBranches.Opener opener;
     private final Map<String, InquiryEndpoint> homes = new HashMap<>();
     private String name = "participant";
     private Optional<ShareLimit> threads = Optional.empty();
@@ -52,9 +52,9 @@ public final class GuardedParticipantBuilder<P> {
     private Duration retention = Duration.ofDays(8);
     private Optional<String> schema = Optional.empty();
     private boolean asksNobody;
-    private @Nullable Locking locking;
+    private @Nullable TryLockOptions locking;
 
-    GuardedParticipantBuilder(DataSource dataSource, StepCodecs<P, ?> codecs, Branches.Opener opener) {
+    GuardedParticipantBuilder(DataSource dataSource, StepCodecs<P, ?> codecs, ParticipantBranches.Opener opener) {
         this.dataSource = dataSource;
         this.codecs = codecs;
         this.opener = opener;
@@ -178,7 +178,7 @@ public final class GuardedParticipantBuilder<P> {
             throw new ConfigurationException("Participant '" + name + "' calls an outside service, so it cannot use"
                     + " locking(...): a lock does not stop a late call. Take the locks in another participant");
         }
-        locking = new Locking(client, wait, call -> names.apply(codecs.request(call)));
+        locking = new TryLockOptions(client, wait, call -> names.apply(codecs.request(call)));
         return this;
     }
 
@@ -197,7 +197,7 @@ public final class GuardedParticipantBuilder<P> {
                     + " but not both");
         }
         SqlClient client = new SqlClient(dataSource, "The participant's database");
-        Lane database = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
+        SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
         Optional<ShareLimit> chosen = threads;
         Supplier<ShareLimit> limit = () -> chosen.orElseGet(() -> opener.runsInTransaction()
                 ? ParticipantWorkers.limitOn(database)
@@ -207,7 +207,7 @@ public final class GuardedParticipantBuilder<P> {
                 () -> new SharedPool(client.threads(), "coordkit-participant", limit.get()),
                 opener.runsInTransaction());
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
-        Branches branches;
+        ParticipantBranches branches;
         try {
             branches = opener.open(new ParticipantRuntime(
                     name, client, schema, ttl, retention, Map.copyOf(homes), workers, scheduler));

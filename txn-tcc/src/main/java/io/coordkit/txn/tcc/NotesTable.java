@@ -3,7 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** The SQL statements on the notes of branches, and those for operators. They work on both tables of participants. */
-record NotesTable(GuardLayout layout) {
+record NotesTable(TccGuardLayout layout) {
     /** The conditions for open and for stopped branches. Each has an index, so the ended ones are not read. */
-    static final String OPEN = "due_ms > 0 AND updated_ms <> " + GuardTable.NEVER;
+    static final String OPEN = "due_ms > 0 AND updated_ms <> " + TccGuardTable.NEVER;
 
-    static final String STOPPED = "state NOT IN (2, 3) AND updated_ms = " + GuardTable.NEVER;
+    static final String STOPPED = "state NOT IN (2, 3) AND updated_ms = " + TccGuardTable.NEVER;
 
     /** Stores the state and the notes of a row that this transaction has locked. */
     void store(Statements sql, BranchKey key, State state, BranchNotes notes) throws SQLException {
@@ -25,7 +25,7 @@ record NotesTable(GuardLayout layout) {
         }
         sql.update(
                 "UPDATE " + layout.table() + " SET " + change(state, notes) + layout.ifNotes(", notes = ?")
-                        + GuardTable.ONE,
+                        + TccGuardTable.ONE,
                 layout.hasNotes() ? List.of(notes.toBytes()) : List.of(),
                 key.values());
     }
@@ -33,11 +33,11 @@ record NotesTable(GuardLayout layout) {
     private String change(State state, BranchNotes notes) {
         String now = layout.dialect().nowMillis();
         int code = state == State.TRIED && layout.isOutside() && notes.mustBeRead()
-                ? GuardRow.OPEN_WITH_NOTES
+                ? TccGuardRow.OPEN_WITH_NOTES
                 : state.code;
         String change = "state = " + code + ", updated_ms = ";
-        if (code > GuardRow.DOUBT) {
-            return change + GuardTable.NEVER;
+        if (code > TccGuardRow.DOUBT) {
+            return change + TccGuardTable.NEVER;
         }
         return state == State.TRIED
                 ? change + "LEAST(updated_ms, " + now + ")"
@@ -64,15 +64,15 @@ record NotesTable(GuardLayout layout) {
     }
 
     private void set(Statements sql, BranchKey key, String change, Object value) throws SQLException {
-        sql.update("UPDATE " + layout.table() + " SET " + change + GuardTable.ONE, value, key.values());
+        sql.update("UPDATE " + layout.table() + " SET " + change + TccGuardTable.ONE, value, key.values());
     }
 
     Optional<StoredBranch> find(Statements sql, BranchKey key) throws SQLException {
-        return sql.first(this::branch, select() + GuardTable.ONE, key.values());
+        return sql.first(this::branch, select() + TccGuardTable.ONE, key.values());
     }
 
     Optional<StoredBranch> lock(Statements sql, BranchKey key) throws SQLException {
-        return sql.first(this::branch, select() + GuardTable.ONE + " FOR UPDATE", key.values());
+        return sql.first(this::branch, select() + TccGuardTable.ONE + " FOR UPDATE", key.values());
     }
 
     /** Lists open and stopped branches. */

@@ -16,14 +16,14 @@ final class OtherBranchException extends RuntimeException {
     private final transient BranchReply.Refused refusal;
     private final boolean isForeign;
 
-    OtherBranchException(BranchCall call, GuardRow found) {
+    OtherBranchException(BranchCall call, TccGuardRow found) {
         this.refusal = found.branch().refuse(call, found.difference());
         this.isForeign = found.difference().isForeign() && !isOwnReservation(call, found);
     }
 
     /** Whether only the participant's own name differs. After a rename, no participant would ask about that row. */
-    private static boolean isOwnReservation(BranchCall call, GuardRow found) {
-        return found.state() == GuardRow.State.TRIED
+    private static boolean isOwnReservation(BranchCall call, TccGuardRow found) {
+        return found.state() == TccGuardRow.State.TRIED
                 && !found.branch().sentName().isEmpty()
                 && found.branch().compare(BranchIdentity.of(call)) == BranchIdentity.Difference.NONE;
     }

@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.PurgePace;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.BranchAdmin;
@@ -21,16 +21,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The branches of a participant that calls an outside service; see {@link GuardedParticipant#outside}. Thread-safe. */
-final class OutsideBranches implements Branches {
+final class OutsideBranches implements ParticipantBranches {
     /** Short, because a repeat blocks a thread while it waits for the earlier call. */
     private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
 
-    private final Lane database;
+    private final SqlExecutor database;
     private final ReservationTable reservations;
     private final OutsideCalls<?, ?> calls;
     private final boolean hasResults;
     private final Set<String> homes;
-    private final PurgePace pace;
+    private final PurgeRateLimit pace;
     private final ReservationSweeper sweeper;
     private final RepeatedEnds repeats;
     private final BranchAdmin admin;
@@ -41,17 +41,17 @@ final class OutsideBranches implements Branches {
 
     private <Q, R> OutsideBranches(
             ParticipantRuntime runtime,
-            GuardLayout layout,
+            TccGuardLayout layout,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
             KeyGuarantee guarantee) {
-        database = runtime.client().lane(Lane.Use.STATEMENTS, Limits.MINUTE);
+        database = runtime.client().sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
         repeats = new RepeatedEnds(runtime, rows, layout);
         admin = new SqlBranchAdmin(rows, layout, Optional.of(runtime.name()));
         OutsideGuard guard = new OutsideGuard(
-                new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
+                new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
                 new OutsideTable(layout, runtime.name()),
                 new NotesTable(layout),
                 codecs,
@@ -59,19 +59,19 @@ final class OutsideBranches implements Branches {
         calls = new OutsideCalls<>(rows, guard, steps, codecs);
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
-        pace = new PurgePace(runtime.scheduler()::nanoTime);
+        pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
         sweeper = ReservationSweeper.of(runtime, database, reservations, pace, this);
     }
 
     static <Q, R> Opener opener(OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs, KeyGuarantee guarantee) {
         return new Opener() {
             @Override
-            public Branches open(ParticipantRuntime runtime) {
-                Framework.onClassPath()
+            public ParticipantBranches open(ParticipantRuntime runtime) {
+                ApplicationFramework.onClassPath()
                         .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
-                GuardLayout layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
-                    Table table = tables.ensure(sql, OutsideTable.NAME, OutsideSteps.class);
-                    return GuardLayout.complete(sql, table, runtime.name(), codecs.hasResults());
+                TccGuardLayout layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
+                    QualifiedTable table = tables.ensure(sql, OutsideTable.NAME, OutsideSteps.class);
+                    return TccGuardLayout.complete(sql, table, runtime.name(), codecs.hasResults());
                 });
                 OutsideBranches branches = new OutsideBranches(runtime, layout, steps, codecs, guarantee);
                 branches.database.reserve();
@@ -105,11 +105,11 @@ final class OutsideBranches implements Branches {
         try {
             return switch (call.operation()) {
                 case TRY -> {
-                    Guard.requireHome(homes, call);
+                    TccGuard.requireHome(homes, call);
                     yield calls.reserve(call);
                 }
                 case CONFIRM, CANCEL -> calls.end(call);
-                case CAN_COMMIT, PRE_COMMIT -> throw Guard.notThreePhase(call);
+                case CAN_COMMIT, PRE_COMMIT -> throw TccGuard.notThreePhase(call);
             };
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());

@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchCall;
@@ -140,12 +140,12 @@ final class OutsideCalls<Q, R> {
     }
 
     /** If the row was deleted during an outside call, that call was later than anybody can check. */
-    private OutsideRow requireRow(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
+    private OutsideRow requireRow(BranchCall call, SqlExecutor.Work<Optional<OutsideRow>> work) {
         return row(call, work).orElseThrow(() -> attention(call, new BranchNotes()));
     }
 
     /** Refuses only after the commit, so that a new mark stays. */
-    private Optional<OutsideRow> row(BranchCall call, Lane.Work<Optional<OutsideRow>> work) {
+    private Optional<OutsideRow> row(BranchCall call, SqlExecutor.Work<Optional<OutsideRow>> work) {
         Optional<OutsideRow> row = database.run(call, work);
         if (row.isPresent() && row.get().needsAttention()) {
             throw attention(row.get().withStoredLog(call), row.get().notes());

@@ -10,7 +10,7 @@ import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +45,7 @@ import java.util.Optional;
  * gets a new revision, so the settling is refused. If it succeeds afterwards, the row is marked again.
  */
 final class OutsideGuard {
-    private final GuardTable rows;
+    private final TccGuardTable rows;
     private final OutsideTable table;
     private final NotesTable notes;
     private final StepCodecs<?, ?> codecs;
@@ -53,7 +53,7 @@ final class OutsideGuard {
 
     /** @param rows works on the same table */
     OutsideGuard(
-            GuardTable rows, OutsideTable table, NotesTable notes, StepCodecs<?, ?> codecs, KeyGuarantee guarantee) {
+            TccGuardTable rows, OutsideTable table, NotesTable notes, StepCodecs<?, ?> codecs, KeyGuarantee guarantee) {
         this.rows = rows;
         this.table = table;
         this.notes = notes;
@@ -120,7 +120,7 @@ final class OutsideGuard {
         }
         OutsideRow row = table.find(sql, call).orElse(null);
         if (row == null) {
-            Guard.requireDeleted(rows, sql, call);
+            TccGuard.requireDeleted(rows, sql, call);
             return Optional.empty();
         }
         row = admit(sql, call, row);

@@ -8,7 +8,7 @@ import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnOrigin;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param now when the row was read
  */
 record OutsideRow(
-        GuardRow guard, Optional<TryReply> answer, State decision, Instant tried, Instant decided, Instant now) {
+        TccGuardRow guard, Optional<TryReply> answer, State decision, Instant tried, Instant decided, Instant now) {
 
     boolean isOpen() {
         return guard.state() == State.TRIED;
@@ -63,7 +63,7 @@ record OutsideRow(
         return operation == Operation.TRY || result().isEmpty() ? tried : decided;
     }
 
-    /** Refuses the call as {@link GuardRow#admit} does. The caller reports a branch that needs attention. */
+    /** Refuses the call as {@link TccGuardRow#admit} does. The caller reports a branch that needs attention. */
     void admit(BranchCall call) {
         if (!needsAttention() || guard.difference().isForeign() || call.epoch() < guard.epoch()) {
             guard.admit(call);

@@ -1,12 +1,12 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The SQL statements on the table of outside calls. It has all columns of the guard table, so {@link GuardTable} and
+ * The SQL statements on the table of outside calls. It has all columns of the guard table, so {@link TccGuardTable} and
  * {@link ReservationTable} work on it too. This class has the statements on its further columns. All of them run in a
  * transaction.
  */
@@ -28,12 +28,12 @@ final class OutsideTable {
 
     private static final int MAX_REFUSAL = 2_000;
 
-    private final GuardLayout layout;
-    private final Table table;
+    private final TccGuardLayout layout;
+    private final QualifiedTable table;
     private final String now;
     private final String participant;
 
-    OutsideTable(GuardLayout layout, String participant) {
+    OutsideTable(TccGuardLayout layout, String participant) {
         this.layout = layout;
         this.table = layout.table();
         this.now = layout.dialect().nowMillis();
@@ -44,8 +44,9 @@ final class OutsideTable {
     Optional<OutsideRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
                 row -> row(row, call),
-                "SELECT " + GuardRow.columns(layout) + ", answer, result, refusal, decision,"
-                        + " tried_ms, decided_ms, " + now + " AS now_ms FROM " + table + GuardTable.ONE + " FOR UPDATE",
+                "SELECT " + TccGuardRow.columns(layout) + ", answer, result, refusal, decision,"
+                        + " tried_ms, decided_ms, " + now + " AS now_ms FROM " + table + TccGuardTable.ONE
+                        + " FOR UPDATE",
                 call.gid(),
                 call.branch());
     }
@@ -87,16 +88,16 @@ final class OutsideTable {
     }
 
     private void set(Statements sql, BranchCall call, String change) throws SQLException {
-        sql.update("UPDATE " + table + " SET " + change + GuardTable.ONE, call.gid(), call.branch());
+        sql.update("UPDATE " + table + " SET " + change + TccGuardTable.ONE, call.gid(), call.branch());
     }
 
     private void set(Statements sql, BranchCall call, String change, byte[] value) throws SQLException {
-        sql.update("UPDATE " + table + " SET " + change + GuardTable.ONE, value, call.gid(), call.branch());
+        sql.update("UPDATE " + table + " SET " + change + TccGuardTable.ONE, value, call.gid(), call.branch());
     }
 
     private OutsideRow row(ResultSet row, BranchCall call) throws SQLException {
         return new OutsideRow(
-                GuardRow.of(row, layout, call, participant),
+                TccGuardRow.of(row, layout, call, participant),
                 answer(row),
                 decision(row),
                 Instant.ofEpochMilli(row.getLong("tried_ms")),

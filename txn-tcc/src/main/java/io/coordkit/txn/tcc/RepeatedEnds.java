@@ -2,9 +2,9 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.BoundedClose;
+import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
-import io.coordkit.internal.Suspects;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.ParticipantBusyException;
@@ -14,7 +14,7 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
  * without ending the branch. So the other ids there are those of dead processes, or of processes in which the call
  * still runs. With too many of them, the branch is stopped. If one of these calls returns after all, it continues.
  *
- * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a turn among the {@link Suspects},
+ * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a turn among the {@link CrashSuspects},
  * and is counted again only when it has that turn. Thread-safe.
  */
 final class RepeatedEnds {
     /** The first call is not counted, so one more process may have died. */
-    private static final int MAX_DEATHS = Suspects.MAX_DEATHS - 1;
+    private static final int MAX_DEATHS = CrashSuspects.MAX_DEATHS - 1;
 
     private static final Duration MAX_CLOSE = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
@@ -46,10 +46,10 @@ final class RepeatedEnds {
     private final String process = UUID.randomUUID().toString();
     private final Set<BranchCall> running = ConcurrentHashMap.newKeySet();
     private final RowTransactions database;
-    private final GuardLayout layout;
-    private final GuardTable rows;
+    private final TccGuardLayout layout;
+    private final TccGuardTable rows;
     private final NotesTable table;
-    private final Suspects suspects = new Suspects();
+    private final CrashSuspects suspects = new CrashSuspects();
     private final Threads threads;
 
     private enum Admission {
@@ -59,10 +59,10 @@ final class RepeatedEnds {
         NEEDS_TURN
     }
 
-    RepeatedEnds(ParticipantRuntime runtime, RowTransactions database, GuardLayout layout) {
+    RepeatedEnds(ParticipantRuntime runtime, RowTransactions database, TccGuardLayout layout) {
         this.database = database;
         this.layout = layout;
-        this.rows = new GuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
+        this.rows = new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
         this.table = new NotesTable(layout);
 
         this.threads = runtime.client().threads();
@@ -91,7 +91,7 @@ final class RepeatedEnds {
     }
 
     private Admission admit(Statements sql, BranchCall call) throws SQLException {
-        GuardRow row = rows.find(sql, call).orElse(null);
+        TccGuardRow row = rows.find(sql, call).orElse(null);
         if (row == null
                 || row.state() != State.TRIED
                 || row.difference() != BranchIdentity.Difference.NONE
@@ -146,7 +146,7 @@ final class RepeatedEnds {
 
     /** Returns whether the branch begins to need attention. */
     private boolean storeReturn(Statements sql, BranchCall call, @Nullable Throwable failure) throws SQLException {
-        GuardRow row = rows.find(sql, call).orElse(null);
+        TccGuardRow row = rows.find(sql, call).orElse(null);
         if (row == null || !row.notes().runners.remove(process)) {
             return false;
         }
@@ -154,7 +154,7 @@ final class RepeatedEnds {
         if (failure != null) {
             Throwable shown = LogText.printable(failure);
             notes.failures++;
-            notes.lastError = LogText.brief(Secrets.hide(
+            notes.lastError = LogText.brief(SecretMasking.hide(
                     Objects.requireNonNullElse(shown.getCause(), shown).toString()));
         }
         State state = row.state() == State.TRY_IN_DOUBT && notes.stop == Stop.DEATHS ? State.TRIED : row.state();

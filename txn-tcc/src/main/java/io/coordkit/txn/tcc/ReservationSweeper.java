@@ -2,10 +2,10 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Backoff;
-import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.internal.Threads;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.txn.coordinator.Answers;
 import io.coordkit.txn.coordinator.DetachedInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
@@ -47,9 +47,9 @@ final class ReservationSweeper {
     private static final Duration LONGEST_INQUIRY_PAUSE = Duration.ofSeconds(10);
     private static final int PAUSES_PER_TTL = 4;
     private static final int FAILURES_BEFORE_WARNING = 3;
-    private static final Repeats AFTER_CONTENTION = Repeats.afterContention(Duration.ofSeconds(1));
+    private static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(Duration.ofSeconds(1));
 
-    private final Lane database;
+    private final SqlExecutor database;
     private final ReservationTable table;
     private final Map<String, InquiryEndpoint> homes;
     private final BackgroundLoop sweeps;
@@ -61,7 +61,7 @@ final class ReservationSweeper {
     private final Duration retention;
     private final Duration pause;
     private final Backoff backoff;
-    private final PurgePace pace;
+    private final PurgeRateLimit pace;
 
     /** The branches in doubt that were already reported. Only the thread of the purges uses this set. */
     private final Set<String> inDoubt = new HashSet<>();
@@ -71,14 +71,14 @@ final class ReservationSweeper {
      * @param end begins a confirm or a cancel
      */
     ReservationSweeper(
-            Lane database,
+            SqlExecutor database,
             ReservationTable table,
             Map<String, InquiryEndpoint> homes,
             Threads threads,
             Consumer<BranchCall> end,
             Duration ttl,
             Duration retention,
-            PurgePace pace) {
+            PurgeRateLimit pace) {
         this.database = database;
         this.table = table;
         this.homes = Map.copyOf(homes);
@@ -101,7 +101,11 @@ final class ReservationSweeper {
     }
 
     static ReservationSweeper of(
-            ParticipantRuntime runtime, Lane database, ReservationTable table, PurgePace pace, Branches branches) {
+            ParticipantRuntime runtime,
+            SqlExecutor database,
+            ReservationTable table,
+            PurgeRateLimit pace,
+            ParticipantBranches branches) {
         return new ReservationSweeper(
                 database,
                 table,
@@ -129,7 +133,7 @@ final class ReservationSweeper {
     }
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
-    private static void end(ParticipantWorkers workers, Branches branches, BranchCall call) {
+    private static void end(ParticipantWorkers workers, ParticipantBranches branches, BranchCall call) {
         var unused = workers.submit(workers.served(), QueuedCall.afterInquiry(call), () -> branches.answer(call, null))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
@@ -171,9 +175,9 @@ final class ReservationSweeper {
         List<String> stopped = database.call(AFTER_CONTENTION, sql -> table.inDoubt(sql, BATCH));
         inDoubt.retainAll(stopped);
         stopped.stream().filter(inDoubt::add).forEach(logger::error);
-        PurgePace.Purged purged = pace.purge(
+        PurgeRateLimit.Purged purged = pace.purge(
                 PURGE_PAUSE_IN_BACKLOG,
-                () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgePace.BATCH)));
+                () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgeRateLimit.BATCH)));
         if (!purged.isComplete()) {
             purges.wakeIn(PURGE_PAUSE_IN_BACKLOG);
         }
@@ -184,8 +188,8 @@ final class ReservationSweeper {
 
     /** Does not wait for a running call of the branch, because that would delay all other reservations. */
     private boolean postpone(Reservation reservation, Duration delay) {
-        Supplier<Boolean> update = () ->
-                database.call(Repeats.NEVER, sql -> sql.inTransaction(() -> table.postpone(sql, reservation, delay)));
+        Supplier<Boolean> update = () -> database.call(
+                SqlRetryPolicy.NEVER, sql -> sql.inTransaction(() -> table.postpone(sql, reservation, delay)));
         return table.turns()
                 .run(reservation.gid(), reservation.branch(), Duration.ZERO, update)
                 .orElse(false);

@@ -2,8 +2,8 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.spi.BranchCall;
@@ -17,16 +17,16 @@ import java.util.List;
 /** The SQL statements on the open reservations of one participant, and on its old rows in the guard table. */
 final class ReservationTable {
     private static final String OPEN =
-            "participant = ? AND state IN (" + GuardRow.State.TRIED.code + ", " + GuardRow.OPEN_WITH_NOTES + ")";
+            "participant = ? AND state IN (" + TccGuardRow.State.TRIED.code + ", " + TccGuardRow.OPEN_WITH_NOTES + ")";
 
-    private final GuardLayout layout;
-    private final Table table;
+    private final TccGuardLayout layout;
+    private final QualifiedTable table;
     private final String participant;
     private final String now;
     private final String free;
     private final BranchTurns turns;
 
-    ReservationTable(GuardLayout layout, String participant) {
+    ReservationTable(TccGuardLayout layout, String participant) {
         Dialect dialect = layout.dialect();
         this.layout = layout;
         this.table = layout.table();
@@ -67,7 +67,7 @@ final class ReservationTable {
 
     /** Makes the reservation with the call's gid and number due, whichever participant it belongs to. */
     int makeDue(Statements sql, BranchCall call) throws SQLException {
-        String update = "UPDATE " + table + " SET due_ms = " + now + GuardTable.ONE + " AND due_ms > " + now;
+        String update = "UPDATE " + table + " SET due_ms = " + now + TccGuardTable.ONE + " AND due_ms > " + now;
         return sql.update(update, call.gid(), call.branch());
     }
 
@@ -77,8 +77,9 @@ final class ReservationTable {
                 row -> "gid=" + row.getString("gid") + " branch=" + row.getString("branch") + " "
                         + BranchAdvice.refusal(BranchKey.of(row), layout.notes(row).stop, layout.isOutside()),
                 "SELECT gid, branch" + layout.ifNotes(", notes") + " FROM " + table + " WHERE updated_ms = "
-                        + GuardTable.NEVER + " AND participant = ? AND state > " + GuardRow.DOUBT + " AND state <> "
-                        + GuardRow.OPEN_WITH_NOTES + " LIMIT ?",
+                        + TccGuardTable.NEVER + " AND participant = ? AND state > " + TccGuardRow.DOUBT
+                        + " AND state <> "
+                        + TccGuardRow.OPEN_WITH_NOTES + " LIMIT ?",
                 participant,
                 limit);
     }
@@ -96,8 +97,8 @@ final class ReservationTable {
      *     has ended
      */
     boolean postpone(Statements sql, Reservation reservation, Duration delay) throws SQLException {
-        String update = "UPDATE " + table + " SET due_ms = " + now + " + ?, inquiries = inquiries + 1" + GuardTable.ONE
-                + " AND " + OPEN + " AND inquiries = ?";
+        String update = "UPDATE " + table + " SET due_ms = " + now + " + ?, inquiries = inquiries + 1"
+                + TccGuardTable.ONE + " AND " + OPEN + " AND inquiries = ?";
         List<String> key = List.of(reservation.gid(), reservation.branch());
         return lock(sql, key) && sql.update(update, delay.toMillis(), key, participant, reservation.inquiries()) == 1;
     }
@@ -108,14 +109,15 @@ final class ReservationTable {
      */
     private boolean lock(Statements sql, List<String> key) throws SQLException {
         return free.isEmpty()
-                || sql.first(row -> true, "SELECT 1 FROM " + table + GuardTable.ONE + free, key)
+                || sql.first(row -> true, "SELECT 1 FROM " + table + TccGuardTable.ONE + free, key)
                         .isPresent();
     }
 
     /** Deletes at most {@code limit} rows of branches that ended at least that long ago, and returns their number. */
     int purge(Statements sql, Duration retention, int limit) throws SQLException {
-        String old = "participant = ? AND state <> " + GuardRow.State.TRIED.code + " AND updated_ms < " + now + " - ?";
-        return new OldRows(table, GuardTable.KEY, old, List.of(participant, retention.toMillis()))
+        String old =
+                "participant = ? AND state <> " + TccGuardRow.State.TRIED.code + " AND updated_ms < " + now + " - ?";
+        return new OldRows(table, TccGuardTable.KEY, old, List.of(participant, retention.toMillis()))
                 .oldestFirst("updated_ms")
                 .deleteSome(sql, limit);
     }

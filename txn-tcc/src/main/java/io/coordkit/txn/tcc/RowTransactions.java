@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
@@ -13,23 +13,23 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Runs Coordkit's own short transactions on the row of a branch. Thread-safe. */
-record RowTransactions(Lane database, BranchTurns turns) {
+record RowTransactions(SqlExecutor database, BranchTurns turns) {
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
-    static final Repeats AFTER_CONTENTION = Repeats.afterContention(RETRY_TIME);
+    static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(RETRY_TIME);
 
     /** For a call, which its caller repeats after a failure. */
-    <T> T run(BranchCall call, Lane.Work<T> work) {
+    <T> T run(BranchCall call, SqlExecutor.Work<T> work) {
         return turns.run(call.gid(), call.branch(), RETRY_TIME, () -> inTransaction(call, work))
                 .orElseThrow(() -> stillRunning(call));
     }
 
-    /** For an operator. Failures are those of {@link Lane#call}. */
-    <T> T change(BranchKey key, Lane.Work<T> work) {
+    /** For an operator. Failures are those of {@link SqlExecutor#call}. */
+    <T> T change(BranchKey key, SqlExecutor.Work<T> work) {
         Supplier<T> change = () -> database.call(AFTER_CONTENTION, sql -> sql.inTransaction(() -> work.run(sql)));
         return turns.run(key.gid(), key.branch(), RETRY_TIME, change).orElseThrow(() -> stillRunning(key));
     }
 
-    private <T> T inTransaction(BranchCall call, Lane.Work<T> work) {
+    private <T> T inTransaction(BranchCall call, SqlExecutor.Work<T> work) {
         try {
             return AFTER_CONTENTION.run(attempt -> database.once(sql -> sql.inTransaction(() -> work.run(sql))));
         } catch (RefusedException | OtherBranchException e) {

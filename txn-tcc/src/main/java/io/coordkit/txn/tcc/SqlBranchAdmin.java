@@ -2,21 +2,21 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.core.internal.BranchTurns;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,13 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
-final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
+final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
 
     private final RowTransactions rows;
-    private final GuardLayout layout;
+    private final TccGuardLayout layout;
     private final NotesTable table;
     private final Optional<String> participant;
 
@@ -44,7 +44,7 @@ final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
     }
 
     /** @param participant empty for all participants of the table */
-    SqlBranchAdmin(RowTransactions rows, GuardLayout layout, Optional<String> participant) {
+    SqlBranchAdmin(RowTransactions rows, TccGuardLayout layout, Optional<String> participant) {
         this.rows = rows;
         this.layout = layout;
         this.table = new NotesTable(layout);
@@ -55,10 +55,11 @@ final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
         SqlClient client = new SqlClient(source, "The participants' database");
         return client.inspect(schema, (sql, tables) -> {
             RowTransactions rows = new RowTransactions(
-                    client.lane(Lane.Use.STATEMENTS, Limits.MINUTE), new BranchTurns(sql.dialect()));
+                    client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE),
+                    new BranchTurns(sql.dialect()));
             List<BranchAdmin> admins = new ArrayList<>();
-            for (String name : List.of(GuardTable.NAME, OutsideTable.NAME)) {
-                GuardLayout.find(sql, tables.find(sql, name))
+            for (String name : List.of(TccGuardTable.NAME, OutsideTable.NAME)) {
+                TccGuardLayout.find(sql, tables.find(sql, name))
                         .ifPresent(found -> admins.add(new SqlBranchAdmin(rows, found, Optional.empty())));
             }
             return List.copyOf(admins);
@@ -93,7 +94,7 @@ final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
     }
 
     @Override
-    public List<Cause> causes() {
+    public List<AttentionCause> causes() {
         return read(sql -> new BranchCauses(layout).count(sql, participant));
     }
 
@@ -109,7 +110,7 @@ final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
         return read(sql -> table.find(sql, key)).filter(this::isOwn).map(BranchDetails.class::cast);
     }
 
-    private <T> T read(Lane.Work<T> query) {
+    private <T> T read(SqlExecutor.Work<T> query) {
         return rows.database().call(RowTransactions.AFTER_CONTENTION, query);
     }
 
@@ -202,7 +203,7 @@ final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
         if (!layout.hasNotes()) {
             String name = layout.table().shown();
             throw new ConfigurationException(read(sql ->
-                            Tables.missingColumns(sql, layout.table(), GuardedParticipant.class))
+                            TableCatalog.missingColumns(sql, layout.table(), GuardedParticipant.class))
                     .map(change -> "Table " + name + " lacks the column notes. Run this statement, then restart the"
                             + " participants: " + layout.dialect().alterTable(name, List.of(change)))
                     .orElse("Table " + name + " has got the column notes after this process started. Restart it"));
@@ -213,7 +214,8 @@ final class SqlBranchAdmin implements BranchAdmin, Cause.Source {
         if (who.isBlank() || who.length() > MAX_NAME) {
             throw new IllegalArgumentException("who must be 1 to " + MAX_NAME + " characters, was " + who.length());
         }
-        return action + " by " + LogText.line(Secrets.hide(who) + ": " + Secrets.hide(TxnAdmin.requireReason(why)));
+        return action + " by "
+                + LogText.line(SecretMasking.hide(who) + ": " + SecretMasking.hide(TxnAdmin.requireReason(why)));
     }
 
     private void require(boolean fits, StoredBranch branch, String otherwise) {

@@ -5,7 +5,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
@@ -36,7 +36,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
     Q request(BranchCall call) {
         try {
             byte[] bytes = call.payload().toByteArray();
-            return call.operation() == Operation.TRY ? Values.readNew(requests, bytes) : requests.read(bytes);
+            return call.operation() == Operation.TRY ? PayloadChecks.readNew(requests, bytes) : requests.read(bytes);
         } catch (IOException e) {
             if (call.operation() == Operation.TRY) {
                 throw new RefusedException(
@@ -53,7 +53,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
                 if (result == null) {
                     throw new IllegalArgumentException("the try returned null");
                 }
-                return Payload.of(Values.writeReadable(codec, result));
+                return Payload.of(PayloadChecks.writeReadable(codec, result));
             });
         } catch (RuntimeException e) {
             String reason = call + " is refused, because its result cannot be stored: " + e.getMessage();

@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.Locking;
+import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.Connection;
 import org.jdbi.v3.core.Handle;
@@ -48,6 +48,6 @@ public final class StepContext {
      * @throws IllegalStateException if the step holds no locks. A confirm or a cancel never does
      */
     public Hold hold(String name) {
-        return Locking.hold(call, holds, name);
+        return TryLockOptions.hold(call, holds, name);
     }
 }

@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.txn.BranchDetails;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -33,7 +33,7 @@ record StoredBranch(
         BranchNotes notes,
         Instant deadline,
         Instant now)
-        implements BranchDetails, Cause.Item {
+        implements BranchDetails, AttentionCause.Item {
 
     @Override
     public String id() {

@@ -14,7 +14,7 @@ import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.Enlistment;
 import io.coordkit.txn.coordinator.Terms;
 import io.coordkit.txn.core.internal.OpenRun;
-import io.coordkit.txn.internal.Values;
+import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -110,7 +110,7 @@ final class TccEnlistment implements TccTransaction {
     /** Whether today's codec writes these bytes for an earlier request. */
     private static <Q> boolean isWrittenAs(Codec<Q> codec, Payload earlier, byte[] bytes) {
         try {
-            return Arrays.equals(codec.write(Values.readNew(codec, earlier.toByteArray())), bytes);
+            return Arrays.equals(codec.write(PayloadChecks.readNew(codec, earlier.toByteArray())), bytes);
         } catch (IOException | RuntimeException unreadable) {
             return false;
         }
@@ -118,7 +118,7 @@ final class TccEnlistment implements TccTransaction {
 
     private <R> R read(String participant, Codec<R> codec, Payload result, OpenRun open) {
         try {
-            return Values.readNew(codec, result.toByteArray());
+            return PayloadChecks.readNew(codec, result.toByteArray());
         } catch (IOException | RuntimeException e) {
             String reason = "the result of participant '" + participant + "' cannot be read";
             log.warn("Transaction {}: {}. Give both sides the same codec", gid(), reason, e);

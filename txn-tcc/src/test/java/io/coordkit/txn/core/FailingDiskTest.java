@@ -12,7 +12,7 @@ import io.coordkit.txn.core.SimulatedDisk.Remains;
 import io.coordkit.txn.core.internal.files.LogChange;
 import io.coordkit.txn.core.internal.files.LogDisk;
 import io.coordkit.txn.core.internal.files.LogFileReader;
-import io.coordkit.txn.core.internal.files.Segments;
+import io.coordkit.txn.core.internal.files.SegmentWriter;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
@@ -274,7 +274,7 @@ class FailingDiskTest {
     @Test
     void aLackOfMemoryAfterAWrite_isReportedOnce_ifFilesStayForever() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
-        Segments segments = new Segments(disk, 1 << 20, LogFileReader.of(disk));
+        SegmentWriter segments = new SegmentWriter(disk, 1 << 20, LogFileReader.of(disk));
         segments.append(List.of(), true, 0, gid -> Optional.empty());
         List<LogChange> written = new AbstractList<>() {
             @Override

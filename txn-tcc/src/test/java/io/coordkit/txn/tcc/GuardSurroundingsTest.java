@@ -97,7 +97,7 @@ class GuardSurroundingsTest {
             idle(new UrlDataSource(surroundings.jdbcUrl())).close();
             surroundings.execute(IntStream.range(0, 2 * EACH)
                     .mapToObj(i -> "('order-%s', '1', 'idle', %s, 1, '', 'home', 'first/1', 0, 0, 1, 1)"
-                            .formatted(i, (i % 2 == 0 ? GuardRow.State.TRIED : GuardRow.State.CONFIRMED).code))
+                            .formatted(i, (i % 2 == 0 ? TccGuardRow.State.TRIED : TccGuardRow.State.CONFIRMED).code))
                     .collect(Collectors.joining(
                             ", ",
                             "INSERT INTO coordkit_tcc_guard (gid, branch, participant, state, epoch, payload_hash,"
@@ -108,14 +108,14 @@ class GuardSurroundingsTest {
                 Patiently.await(
                         "ended branches are deleted",
                         Duration.ofSeconds(60),
-                        () -> rows(GuardRow.State.CONFIRMED).isEmpty());
+                        () -> rows(TccGuardRow.State.CONFIRMED).isEmpty());
             } finally {
                 participant.close();
             }
-            assertThat(rows(GuardRow.State.TRIED)).hasSize(EACH);
+            assertThat(rows(TccGuardRow.State.TRIED)).hasSize(EACH);
         }
 
-        private List<String> rows(GuardRow.State state) {
+        private List<String> rows(TccGuardRow.State state) {
             return surroundings.query("SELECT gid FROM coordkit_tcc_guard WHERE state = " + state.code);
         }
     }

@@ -96,7 +96,7 @@ class OtherBranchesTest {
     @ParameterizedTest
     @CsvSource({"GUARD, true", "GUARD, false", "OUTSIDE, true", "OUTSIDE, false"})
     void withoutTheColumnOrItsValue_noNameIsSent(Kind kind, boolean hasColumn) throws Exception {
-        String table = kind == Kind.GUARD ? GuardTable.NAME : OutsideTable.NAME;
+        String table = kind == Kind.GUARD ? TccGuardTable.NAME : OutsideTable.NAME;
         try (BranchEndpoint released = open(kind, "own")) {
             send(released, "shop", "voucher", TRY);
         }

@@ -2,13 +2,13 @@ package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.PurgePace;
+import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Connection;
@@ -39,8 +39,9 @@ class PostgreSqlPurgeTest {
                 .createDatabase("purge_" + UUID.randomUUID().toString().replace("-", "")));
         connection = source.getConnection();
         sql = Statements.on(connection);
-        Table guard = Tables.of(sql, Optional.empty()).create(sql, GuardTable.NAME, GuardedParticipant.class);
-        table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true, true), "stock");
+        QualifiedTable guard =
+                TableCatalog.of(sql, Optional.empty()).create(sql, TccGuardTable.NAME, GuardedParticipant.class);
+        table = new ReservationTable(new TccGuardLayout(sql.dialect(), guard, true, true), "stock");
         sql.update("ALTER TABLE coordkit_tcc_guard SET (autovacuum_enabled = false)");
         sql.update("INSERT INTO coordkit_tcc_guard SELECT n, '1', 'stock', 2, 1, '', NULL, 'home', 'first/1', 0, NULL,"
                 + " 0, 1, CASE WHEN n % 4 = 0 THEN 1 ELSE " + sql.dialect().nowMillis()
@@ -76,10 +77,10 @@ class PostgreSqlPurgeTest {
         String oldRows = "SELECT COUNT(*) FROM coordkit_tcc_guard WHERE updated_ms = 1";
 
         AtomicLong slow = new AtomicLong();
-        PurgePace pace = new PurgePace(() -> slow.addAndGet(SECOND.toNanos()));
+        PurgeRateLimit pace = new PurgeRateLimit(() -> slow.addAndGet(SECOND.toNanos()));
         SqlClient client = new SqlClient(source, "The participant's database");
         var unused = client.start(Optional.empty(), (session, tables) -> true);
-        Lane database = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
+        SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE);
         ReservationSweeper sweeper = new ReservationSweeper(
                 database, table, Map.of(), client.threads(), call -> {}, Duration.ofMinutes(1), RETENTION, pace);
         long began = System.nanoTime();

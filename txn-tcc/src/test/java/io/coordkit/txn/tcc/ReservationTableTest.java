@@ -2,9 +2,9 @@ package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,12 +17,14 @@ class ReservationTableTest {
     void openReservations_areFoundByAnIndex() throws Exception {
         Jdbi.create("jdbc:h2:mem:" + UUID.randomUUID()).useHandle(handle -> {
             Statements sql = Statements.on(handle.getConnection());
-            Table guard = Tables.of(sql, Optional.empty()).create(sql, GuardTable.NAME, GuardedParticipant.class);
+            QualifiedTable guard =
+                    TableCatalog.of(sql, Optional.empty()).create(sql, TccGuardTable.NAME, GuardedParticipant.class);
             handle.execute("INSERT INTO coordkit_tcc_guard SELECT 'gid-' || x, '1', 'stock', 2, 1, '', NULL, 'home',"
                     + " 'first/1', 0, NULL, 0, 1, x, NULL, NULL, NULL FROM SYSTEM_RANGE(1, 1000)");
             handle.execute("UPDATE coordkit_tcc_guard SET state = 1, due_ms = 5 WHERE gid = 'gid-7'");
             handle.execute("SET QUERY_STATISTICS TRUE");
-            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true, true), "stock");
+            ReservationTable table =
+                    new ReservationTable(new TccGuardLayout(sql.dialect(), guard, true, true), "stock");
             assertThat(table.open(sql, 10)).extracting(Reservation::gid).containsExactly("gid-7");
             assertThat(table.due(sql, 10))
                     .extracting(due -> due.reservation().gid())

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -75,13 +75,14 @@ abstract class SqlServerGuardContract extends ParticipantContract {
                             + " payload_hash, home, coordinator, deadline_ms, inquiries, seen, updated_ms)"
                             + " VALUES ('Purged', ?, 'purging', ?, 1, '', 'home', 'first/1', 0, 0, 1, 1)");
             for (int i = 0; i < ended; i++) {
-                rows.add("ended-" + i, GuardRow.State.CONFIRMED.code);
+                rows.add("ended-" + i, TccGuardRow.State.CONFIRMED.code);
             }
-            rows.add("locked", GuardRow.State.TRIED.code);
+            rows.add("locked", TccGuardRow.State.TRIED.code);
             handle.useTransaction(same -> rows.execute());
             Statements sql = Statements.on(handle.getConnection());
-            Table guard = Tables.of(sql, Optional.empty()).find(sql, GuardTable.NAME);
-            ReservationTable table = new ReservationTable(new GuardLayout(sql.dialect(), guard, true, true), "purging");
+            QualifiedTable guard = TableCatalog.of(sql, Optional.empty()).find(sql, TccGuardTable.NAME);
+            ReservationTable table =
+                    new ReservationTable(new TccGuardLayout(sql.dialect(), guard, true, true), "purging");
             Runnable unlock = lock("Purged", "locked");
             try {
                 assertThat(table.purge(sql, Duration.ofDays(1), 2 * ended)).isEqualTo(ended);

@@ -35,36 +35,36 @@ final class LettuceConnection implements RedisConnection {
     private static final int KEYS_PER_SCAN = 1_000;
     private static final Pattern REFUSAL = Pattern.compile("NOPERM |ERR ");
 
-    private final Link link;
+    private final LettuceTopology topology;
     private final Duration limit;
     private final Runnable onClose;
     private final PendingCalls pending;
-    private final Subscriptions subscriptions;
+    private final ChannelSubscriptions subscriptions;
 
     /** @param onClose runs when the connections are closed */
-    LettuceConnection(Link link, Duration limit, Runnable onClose) {
-        this.link = link;
+    LettuceConnection(LettuceTopology topology, Duration limit, Runnable onClose) {
+        this.topology = topology;
         this.limit = limit;
         this.onClose = onClose;
-        this.pending = new PendingCalls(limit, link.resources().eventExecutorGroup());
-        this.subscriptions = new Subscriptions(link, limit);
+        this.pending = new PendingCalls(limit, topology.resources().eventExecutorGroup());
+        this.subscriptions = new ChannelSubscriptions(topology, limit);
     }
 
     /** Opens the connection. The result completes when it is open. Does not block. */
     CompletionStage<?> connect() {
-        return converting(link.scripts().thenApply(scripts -> scripts));
+        return converting(topology.scripts().thenApply(scripts -> scripts));
     }
 
     @Override
     public CompletionStage<List<Object>> eval(
             ScriptForm form, String script, List<String> keys, List<String> arguments) {
         Supplier<CompletableFuture<List<Object>>> call =
-                () -> link.scripts().thenCompose(commands -> eval(commands, form, script, keys, arguments));
+                () -> topology.scripts().thenCompose(commands -> eval(commands, form, script, keys, arguments));
         return call.get().exceptionallyCompose(failure -> {
             if (!RedisFailure.isFromReplica(failure)) {
                 return failed(failure);
             }
-            link.reachedReplica();
+            topology.reachedReplica();
             return converting(call.get());
         });
     }
@@ -91,7 +91,7 @@ final class LettuceConnection implements RedisConnection {
     }
 
     private <T> CompletionStage<T> failed(Throwable failure) {
-        link.callFailed(limit);
+        topology.callFailed(limit);
         return CompletableFuture.failedFuture(LettuceFailure.converted(failure));
     }
 
@@ -126,7 +126,7 @@ final class LettuceConnection implements RedisConnection {
 
     private <T> CompletionStage<List<T>> onPrimaries(
             Function<StatefulRedisConnection<String, String>, CompletionStage<T>> call) {
-        return converting(link.primaries().thenCompose(primaries -> {
+        return converting(topology.primaries().thenCompose(primaries -> {
             List<CompletableFuture<T>> answers = new ArrayList<>();
             primaries.forEach(primary -> answers.add(call.apply(primary).toCompletableFuture()));
             return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
@@ -140,7 +140,7 @@ final class LettuceConnection implements RedisConnection {
     public Stream<String> scan(String pattern) {
         ScanArgs matching = ScanArgs.Builder.matches(pattern).limit(KEYS_PER_SCAN);
         try {
-            return link.primaries().join().stream().flatMap(primary -> stream(primary, matching));
+            return topology.primaries().join().stream().flatMap(primary -> stream(primary, matching));
         } catch (RuntimeException e) {
             throw LettuceFailure.converted(e);
         }
@@ -153,7 +153,7 @@ final class LettuceConnection implements RedisConnection {
 
     @Override
     public CompletionStage<ScanStep> scan(String pattern, ScanPosition from, int count) {
-        return converting(link.primaries().thenCompose(primaries -> {
+        return converting(topology.primaries().thenCompose(primaries -> {
             if (from.primary() >= primaries.size()) {
                 return CompletableFuture.completedFuture(ScanStep.END);
             }
@@ -186,12 +186,12 @@ final class LettuceConnection implements RedisConnection {
 
     @Override
     public boolean isSingleServer() {
-        return link.isSingleServer();
+        return topology.isSingleServer();
     }
 
     @Override
     public boolean isCluster() {
-        return link.isCluster();
+        return topology.isCluster();
     }
 
     @Override
@@ -212,7 +212,7 @@ final class LettuceConnection implements RedisConnection {
     @Override
     public void close() {
         subscriptions.close();
-        link.close();
+        topology.close();
         onClose.run();
     }
 }

@@ -61,14 +61,15 @@ final class LettuceOpener {
         LettuceConnection connection;
         if (address.topology() == RedisAddress.Topology.CLUSTER) {
             RedisClusterClient client = cluster(resources, address, options);
-            connection = new LettuceConnection(new ClusterLink(client), callLimit, () -> close(client, resources));
+            connection = new LettuceConnection(new ClusterTopology(client), callLimit, () -> close(client, resources));
         } else {
             RedisURI server = server(address, options);
             RedisClient client = RedisClient.create(resources, server);
             client.setOptions(common(ClientOptions.builder(), options).build());
             boolean single = address.topology() == RedisAddress.Topology.STANDALONE;
-            Link link = new SingleLink(client, single, single ? null : new SentinelWatch(client, server));
-            connection = new LettuceConnection(link, callLimit, () -> close(client, resources));
+            LettuceTopology topology =
+                    new SingleServerTopology(client, single, single ? null : new SentinelWatch(client, server));
+            connection = new LettuceConnection(topology, callLimit, () -> close(client, resources));
         }
         try {
             connect(connection, address);

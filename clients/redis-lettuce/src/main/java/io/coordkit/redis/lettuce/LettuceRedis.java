@@ -50,11 +50,12 @@ public final class LettuceRedis {
      */
     public static RedisAccess of(AbstractRedisClient client) {
         if (client instanceof RedisClient single) {
-            Link link = new SingleLink(single, true, SentinelWatch.of(single).orElse(null));
-            return new LettuceConnection(link, LettuceConnection.CALL_TIMEOUT, () -> {});
+            LettuceTopology topology = new SingleServerTopology(
+                    single, true, SentinelWatch.of(single).orElse(null));
+            return new LettuceConnection(topology, LettuceConnection.CALL_TIMEOUT, () -> {});
         }
         if (client instanceof RedisClusterClient cluster) {
-            return new LettuceConnection(new ClusterLink(cluster), LettuceConnection.CALL_TIMEOUT, () -> {});
+            return new LettuceConnection(new ClusterTopology(cluster), LettuceConnection.CALL_TIMEOUT, () -> {});
         }
         throw new IllegalArgumentException(
                 "client must be a RedisClient or a RedisClusterClient, was " + client.getClass());

@@ -48,7 +48,7 @@ class SilentServerTest {
     }
 
     private static LettuceConnection connection(RedisClient client) {
-        return new LettuceConnection(new SingleLink(client, true, null), LIMIT, () -> {});
+        return new LettuceConnection(new SingleServerTopology(client, true, null), LIMIT, () -> {});
     }
 
     private static CompletableFuture<?> call(LettuceConnection redis, String argument) {

@@ -1,8 +1,8 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,32 +22,40 @@ public final class AdoptedConnection extends LimitedStatements {
     private static final Logger log = LoggerFactory.getLogger(AdoptedConnection.class);
 
     private final Duration limitBefore;
-    private final Overruns overruns;
+    private final StatementWatchdog watchdog;
     private Optional<Dialect.LateCancel> cancel = Optional.empty();
-    private Setting freshReads = Setting.NONE;
+    private StatementSetting freshReads = StatementSetting.NONE;
 
     /** A cancel must not reach a connection that is back in its pool. The code may have lost another one. */
     private boolean isLost;
 
     private AdoptedConnection(
-            Connection connection, Dialect dialect, Limits limits, int millisBefore, Overruns overruns) {
+            Connection connection,
+            Dialect dialect,
+            StatementTimeouts limits,
+            int millisBefore,
+            StatementWatchdog watchdog) {
         super(connection, dialect, Duration.ofMillis(limits.millis(millisBefore)));
         this.limitBefore = Duration.ofMillis(millisBefore);
-        this.overruns = overruns;
+        this.watchdog = watchdog;
     }
 
     static AdoptedConnection of(
-            Connection connection, Dialect dialect, Setting freshReads, Limits limits, Overruns overruns)
+            Connection connection,
+            Dialect dialect,
+            StatementSetting freshReads,
+            StatementTimeouts limits,
+            StatementWatchdog watchdog)
             throws SQLException {
         AdoptedConnection adopted =
-                new AdoptedConnection(connection, dialect, limits, connection.getNetworkTimeout(), overruns);
+                new AdoptedConnection(connection, dialect, limits, connection.getNetworkTimeout(), watchdog);
         adopted.cancel = dialect.cancelAfterLoss(connection);
         adopted.waitForAnswers(adopted.answerLimit());
-        if (!freshReads.equals(Setting.NONE)) {
+        if (!freshReads.equals(StatementSetting.NONE)) {
             adopted.execute(freshReads.set());
             adopted.freshReads = freshReads;
         }
-        overruns.watch(adopted);
+        watchdog.watch(adopted);
         return adopted;
     }
 
@@ -61,14 +69,14 @@ public final class AdoptedConnection extends LimitedStatements {
      *
      * @throws SQLTimeoutException in that case. It names the limit
      */
-    public void explainTimeout(Exception failure, Lane lane) throws SQLTimeoutException {
-        boolean isTimeout = Failure.of(failure) == Failure.LOST_CONNECTION
+    public void explainTimeout(Exception failure, SqlExecutor executor) throws SQLTimeoutException {
+        boolean isTimeout = SqlFailureKind.of(failure) == SqlFailureKind.LOST_CONNECTION
                 && Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                         .anyMatch(SocketTimeoutException.class::isInstance);
         if (isTimeout && isLost) {
             try {
                 if (cancel.isPresent()) {
-                    lane.once(other -> {
+                    executor.once(other -> {
                         cancel.get().run(other, answerLimit());
                         return true;
                     });
@@ -88,7 +96,7 @@ public final class AdoptedConnection extends LimitedStatements {
     /** Restores the connection's own limit and settings. */
     public void restore() {
         reset(freshReads);
-        overruns.forget(this);
+        watchdog.forget(this);
         try {
             waitForAnswers(limitBefore);
         } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection

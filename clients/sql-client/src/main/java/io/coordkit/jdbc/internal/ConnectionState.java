@@ -26,7 +26,7 @@ final class ConnectionState {
     private ServerTraits traits = ServerTraits.ORDINARY;
     private boolean allowsOwnWrites;
 
-    ConnectionState(Borrowed borrowed, Limits limits) {
+    ConnectionState(ConnectionLoan borrowed, StatementTimeouts limits) {
         this.connection = borrowed.connection();
         this.timeoutBefore = borrowed.networkTimeout();
         this.timeout = limits.millis(timeoutBefore);

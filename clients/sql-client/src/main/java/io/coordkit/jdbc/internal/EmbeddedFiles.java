@@ -2,8 +2,8 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.StartFailure;
+import io.coordkit.internal.sql.DatabaseStartFailure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import java.util.regex.Pattern;
 
 /** Lets the tools of operators open an embedded H2 database, whose files only one process can use at a time. */
@@ -35,14 +35,14 @@ public final class EmbeddedFiles {
                 : url;
     }
 
-    /** As {@link StartFailure#of}, with a clear message if the application has the files open. */
+    /** As {@link DatabaseStartFailure#of}, with a clear message if the application has the files open. */
     public static CoordException failure(String database, Throwable failure) {
-        return Failure.cause(failure)
+        return SqlFailureKind.cause(failure)
                 .filter(cause -> cause.getErrorCode() == IN_USE)
                 .<CoordException>map(cause -> new BackendUnreachableException(
                         database + " is in use by the application. Embedded H2 opens only while the application is"
                                 + " down. Stop the application, or use its own console",
                         cause))
-                .orElseGet(() -> StartFailure.of(database, failure));
+                .orElseGet(() -> DatabaseStartFailure.of(database, failure));
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Statements that are ended on the server if they take too long, while {@link Overruns} watches them. A statement that
+ * Statements that are ended on the server if they take too long, while {@link StatementWatchdog} watches them. A statement that
  * was cancelled fails, also if the server reports success. Only {@link #runForUser} is thread-safe.
  */
 public class LimitedStatements extends Statements {
@@ -50,7 +50,7 @@ public class LimitedStatements extends Statements {
      */
     public final <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
         if (isSetBySource() || ownLimit.compareTo(answerLimit) < 0) {
-            return limited(new RunningCall(this, statement, answerLimit), call, Limits.ADVICE);
+            return limited(new RunningCall(this, statement, answerLimit), call, StatementTimeouts.ADVICE);
         }
         waitForAnswers(ownLimit.plus(answerLimit)); // the driver cancels this statement itself
         try {

@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.SQLException;
 
 /** The data source gave no connection, so no statement has run. Has the state and the code of the driver's failure. */
@@ -9,9 +9,9 @@ public final class NoConnectionException extends SQLException {
 
     NoConnectionException(Exception failure) {
         super(
-                Failure.reason(failure),
-                Failure.cause(failure).map(SQLException::getSQLState).orElse(null),
-                Failure.cause(failure).map(SQLException::getErrorCode).orElse(0),
+                SqlFailureKind.reason(failure),
+                SqlFailureKind.cause(failure).map(SQLException::getSQLState).orElse(null),
+                SqlFailureKind.cause(failure).map(SQLException::getErrorCode).orElse(0),
                 failure);
     }
 }

@@ -3,7 +3,7 @@ package io.coordkit.jdbc.internal;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.sql.StartFailure;
+import io.coordkit.internal.sql.DatabaseStartFailure;
 import java.sql.Connection;
 import java.time.Duration;
 
@@ -40,7 +40,7 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         try {
             return new OwnPool(config, opened);
         } catch (RuntimeException e) { // the pool wraps every failure of the driver
-            throw StartFailure.of(database, e);
+            throw DatabaseStartFailure.of(database, e);
         }
     }
 

@@ -16,12 +16,12 @@ import javax.sql.DataSource;
  * Thread-safe.
  */
 public final class SameDatabase {
-    private final Lane lane;
+    private final SqlExecutor executor;
     private final Set<String> urls = ConcurrentHashMap.newKeySet();
     private final Map<DataSource, Boolean> sources = new ConcurrentHashMap<>();
 
-    SameDatabase(Lane lane) {
-        this.lane = lane;
+    SameDatabase(SqlExecutor executor) {
+        this.executor = executor;
     }
 
     /** Notes the URL of the client's own connections. */
@@ -37,7 +37,7 @@ public final class SameDatabase {
             return true;
         }
 
-        boolean isSame = lane.once(own -> Dialect.fits(own.dialect(), connection)
+        boolean isSame = executor.once(own -> Dialect.fits(own.dialect(), connection)
                 && own.dialect()
                         .identity(own)
                         .equals(own.dialect().identity(new Statements(connection, own.dialect()))));
@@ -53,7 +53,7 @@ public final class SameDatabase {
         if (isSame == null) {
             try (Connection other = source.getConnection()) {
                 isSame = isReachedBy(other)
-                        && lane.once(own -> Objects.equals(own.connection().getCatalog(), other.getCatalog()));
+                        && executor.once(own -> Objects.equals(own.connection().getCatalog(), other.getCatalog()));
             }
             sources.put(source, isSame);
         }

@@ -22,7 +22,7 @@ final class SpareKeeper {
 
     private static final Logger log = LoggerFactory.getLogger(SpareKeeper.class);
 
-    private final Spare spare = new Spare();
+    private final SpareConnection spare = new SpareConnection();
     private final DataSource source;
     private final KnownPool pool;
     private final BackgroundLoop loop;
@@ -36,7 +36,7 @@ final class SpareKeeper {
                 threads, "coordkit-sql-spare", "The spare connection could not be exchanged", PAUSE, () -> keep(onEnd));
     }
 
-    Spare spare() {
+    SpareConnection spare() {
         return spare;
     }
 
@@ -67,12 +67,12 @@ final class SpareKeeper {
     private void exchange() {
         try {
             if (pool.isExhausted() && spare.hasConnection()) {
-                Borrowed checked = spare.take();
+                ConnectionLoan checked = spare.take();
                 if (checked != null) {
                     checked.giveBack();
                 }
             } else {
-                spare.exchangeFor(Borrowed.from(source));
+                spare.exchangeFor(ConnectionLoan.from(source));
             }
         } catch (SQLException | RuntimeException e) { // pools throw both
             log.debug("The pool gave no spare connection; next attempt in {}", PAUSE, e);

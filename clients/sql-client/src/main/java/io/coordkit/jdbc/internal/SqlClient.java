@@ -1,11 +1,11 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.Modules;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.internal.DryRun;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.sql.StartFailure;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.DatabaseStartFailure;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,20 +18,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The way of one part of Coordkit to its database. The part calls {@link #start} once, and then runs its work in one or
- * more {@link Lane}s.
+ * more {@link SqlExecutor}s.
  *
  * <p><b>Promised.</b> A connection may come in any state. It is borrowed on a thread of this client, so it belongs to no
  * transaction or tenant of a caller. What its last user has left uncommitted is rolled back. It goes back as it came,
  * or is dropped if it is bad. Statements have a time limit on the server. Tables are named with their schema.
  *
  * <p>Create the client on the thread that opens the part. Its threads end by themselves, so there is nothing to close
- * except the lanes' spare connections. Thread-safe.
+ * except the spare connections. Thread-safe.
  */
 public final class SqlClient {
     private static final Logger log = LoggerFactory.getLogger(SqlClient.class);
-    private static final Repeats AT_START = Repeats.afterContention(Duration.ofSeconds(2));
+    private static final SqlRetryPolicy AT_START = SqlRetryPolicy.afterContention(Duration.ofSeconds(2));
 
-    private final Connections connections;
+    private final ConnectionBorrower connections;
     private final String database;
     private final SameDatabase sameDatabase;
     private final Stores.Part part;
@@ -43,59 +43,60 @@ public final class SqlClient {
      * @param database the beginning of messages, for example {@code The database of the transaction log}
      */
     public SqlClient(DataSource source, String database) {
-        Modules.requireOneVersion();
-        this.connections = new Connections(source);
+        ModuleVersions.requireOneVersion();
+        this.connections = new ConnectionBorrower(source);
         this.database = database;
         this.part = Stores.opening(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
-        this.sameDatabase = new SameDatabase(lane(Lane.Use.STATEMENTS, Limits.MINUTE));
+        this.sameDatabase = new SameDatabase(sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE));
     }
 
     /** Finds, creates or checks a part's tables. */
     @FunctionalInterface
     public interface Start<T> {
-        T run(Session session, Tables tables) throws SQLException;
+        T run(SqlSession session, TableCatalog tables) throws SQLException;
     }
 
     /**
      * Checks that the database keeps its commits, prepares the tables, and logs their qualified names.
      *
-     * @param schema the user's setting; see {@link Tables#of}
+     * @param schema the user's setting; see {@link TableCatalog#of}
      * @throws io.coordkit.ConfigurationException if the database is unsuitable; the message says what to do
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
     public <T> T start(Optional<String> schema, Start<T> start) {
         try {
             return AT_START.run(attempt -> {
-                try (Session session = lane(Lane.Use.STATEMENTS, Limits.MINUTE).hold()) {
+                try (SqlSession session = sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+                        .hold()) {
                     return start(session, schema, start);
                 }
             });
         } catch (SQLException e) {
-            throw StartFailure.of(database, e);
+            throw DatabaseStartFailure.of(database, e);
         } catch (RuntimeException e) {
-            throw e.getCause() instanceof SQLException ? StartFailure.of(database, e) : e;
+            throw e.getCause() instanceof SQLException ? DatabaseStartFailure.of(database, e) : e;
         }
     }
 
     /** As {@link #start}, for an operator's tool. Creates nothing, and accepts every database that has the tables. */
     public <T> T inspect(Optional<String> schema, Start<T> start) {
-        boolean mayBeMissing = Rehearsal.isOn();
+        boolean mayBeMissing = DryRun.isOn();
         try {
-            return lane(Lane.Use.STATEMENTS, Limits.MINUTE)
+            return sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session ->
-                            start.run(session, Tables.of(session, schema).inspected(mayBeMissing)));
+                            start.run(session, TableCatalog.of(session, schema).inspected(mayBeMissing)));
         } catch (SQLException e) {
-            throw StartFailure.of(database, e);
+            throw DatabaseStartFailure.of(database, e);
         }
     }
 
-    private <T> T start(Session session, Optional<String> schema, Start<T> start) throws SQLException {
-        return Lane.run(session, same -> {
+    private <T> T start(SqlSession session, Optional<String> schema, Start<T> start) throws SQLException {
+        return SqlExecutor.run(session, same -> {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             sameDatabase.add(url);
             String place = JdbcUrl.place(url);
             session.dialect().requireDurable(session, place, log::warn);
-            Tables tables = Tables.of(session, schema.isPresent() ? schema : lostSchema(session));
+            TableCatalog tables = TableCatalog.of(session, schema.isPresent() ? schema : lostSchema(session));
             T result = start.run(session, tables);
             part.usesTables(url, tables.names());
             return result;
@@ -106,7 +107,7 @@ public final class SqlClient {
      * Without auto-commit, a pool sets its schema in a transaction. If the connection's first user rolls that back, the
      * schema is lost. Processes with equal settings would then use different tables. So the pool's setting counts.
      */
-    private Optional<String> lostSchema(Session session) throws SQLException {
+    private Optional<String> lostSchema(SqlSession session) throws SQLException {
         Optional<String> ofPool = connections
                 .knownPool()
                 .filter(pool -> !session.cameWithAutoCommit() && pool.isExactly(connections.source()))
@@ -115,7 +116,7 @@ public final class SqlClient {
         return ofPool.isPresent() && session.connection().getSchema() != null ? ofPool : Optional.empty();
     }
 
-    /** The data source, by which a framework finds its transactions. Only lanes borrow its connections. */
+    /** The data source, by which a framework finds its transactions. Only a {@link SqlExecutor} borrows its connections. */
     public DataSource source() {
         return connections.source();
     }
@@ -129,9 +130,9 @@ public final class SqlClient {
         return sameDatabase;
     }
 
-    /** Returns a new lane. It has no spare connection until {@link Lane#reserve}. */
-    public Lane lane(Lane.Use use, Limits limits) {
-        return new Lane(connections, database, use, limits);
+    /** Returns a new executor. It has no spare connection until {@link SqlExecutor#reserve}. */
+    public SqlExecutor sqlExecutor(SqlExecutor.Use use, StatementTimeouts limits) {
+        return new SqlExecutor(connections, database, use, limits);
     }
 
     /** Creates the part's threads. They borrow idle connections themselves, which saves the wake-up of another thread. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UrlSource implements OwnSource {
     private final String url;
-    private final Login login;
+    private final DriverLogin login;
     private final Map<String, String> limits;
     private final Consumer<Connection> onOpen;
     private volatile int loginTimeout;
@@ -31,11 +31,11 @@ public final class UrlSource implements OwnSource {
      * @param connect the limit for opening a connection
      * @param answer the limit for an answer of the server
      */
-    public UrlSource(String url, Login login, Duration connect, Duration answer) {
+    public UrlSource(String url, DriverLogin login, Duration connect, Duration answer) {
         this(url, login, JdbcUrl.limits(url, connect, answer), connection -> {});
     }
 
-    private UrlSource(String url, Login login, Map<String, String> limits, Consumer<Connection> onOpen) {
+    private UrlSource(String url, DriverLogin login, Map<String, String> limits, Consumer<Connection> onOpen) {
         this.url = url;
         this.login = login;
         this.limits = limits;

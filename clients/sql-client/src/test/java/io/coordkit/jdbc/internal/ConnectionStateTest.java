@@ -1,13 +1,13 @@
 package io.coordkit.jdbc.internal;
 
-import static io.coordkit.jdbc.internal.TestDatabase.lane;
+import static io.coordkit.jdbc.internal.TestDatabase.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import java.sql.Connection;
@@ -24,7 +24,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** A connection may come in any state, and goes back as it came. */
 class ConnectionStateTest {
-    private static final Lane.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1 WHERE id = 1");
+    private static final SqlExecutor.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1 WHERE id = 1");
 
     @ParameterizedTest
     @EnumSource
@@ -32,13 +32,13 @@ class ConnectionStateTest {
         TestDatabase database = TestDatabase.of(kind);
         var pool = database.tomcat(1);
         try {
-            Lane lane = lane(pool);
+            SqlExecutor executor = executor(pool);
             try (Connection last = pool.getConnection()) {
                 last.setAutoCommit(false);
                 Statements.on(last).execute("INSERT INTO t VALUES (2, 100)");
             }
 
-            lane.call(Repeats.NEVER, WRITE);
+            executor.call(SqlRetryPolicy.NEVER, WRITE);
 
             assertThat(database.number("SELECT SUM(n) FROM t")).isEqualTo(1);
             try (Connection next = pool.getConnection()) {
@@ -56,12 +56,12 @@ class ConnectionStateTest {
         TestDatabase database = TestDatabase.of(kind);
         var pool = database.tomcat(1);
         try {
-            Lane lane = lane(pool);
+            SqlExecutor executor = executor(pool);
             try (Connection last = pool.getConnection()) {
                 last.setReadOnly(true);
             }
 
-            lane.call(Repeats.NEVER, session -> session.inTransaction(() -> WRITE.run(session)));
+            executor.call(SqlRetryPolicy.NEVER, session -> session.inTransaction(() -> WRITE.run(session)));
 
             assertThat(database.number("SELECT n FROM t")).isEqualTo(1);
             try (Connection next = pool.getConnection()) {
@@ -76,16 +76,16 @@ class ConnectionStateTest {
     @Test
     void lostConnectionOfAnotherDatabase_leavesThisOneInUse() throws SQLException {
         try (HikariDataSource pool = TestDatabase.of(Kind.POSTGRESQL).hikari(1)) {
-            Lane lane = lane(pool);
-            Lane.Work<Integer> process = sql -> sql.one(row -> row.getInt(1), "SELECT pg_backend_pid()");
-            int before = lane.once(process);
+            SqlExecutor executor = executor(pool);
+            SqlExecutor.Work<Integer> process = sql -> sql.one(row -> row.getInt(1), "SELECT pg_backend_pid()");
+            int before = executor.once(process);
 
-            assertThatThrownBy(() -> lane.once(session -> {
+            assertThatThrownBy(() -> executor.once(session -> {
                         throw new SQLException("the other database is down", "08001");
                     }))
                     .hasMessage("the other database is down");
 
-            assertThat(lane.once(process)).isEqualTo(before);
+            assertThat(executor.once(process)).isEqualTo(before);
         }
     }
 
@@ -98,8 +98,8 @@ class ConnectionStateTest {
             pool.setAutoCommit(false);
             pool.setSchema("shop");
 
-            String schema =
-                    lane(pool).call(Repeats.NEVER, sql -> sql.one(row -> row.getString(1), "SELECT current_schema"));
+            String schema = executor(pool)
+                    .call(SqlRetryPolicy.NEVER, sql -> sql.one(row -> row.getString(1), "SELECT current_schema"));
 
             assertThat(schema).isEqualTo("shop");
             try (Connection next = pool.getConnection()) {
@@ -119,7 +119,7 @@ class ConnectionStateTest {
                 first.rollback();
             }
 
-            Table table = new SqlClient(pool, "The database")
+            QualifiedTable table = new SqlClient(pool, "The database")
                     .start(Optional.empty(), (session, tables) -> tables.find(session, "t"));
 
             assertThat(table.schema()).isEqualTo("shop");
@@ -130,7 +130,7 @@ class ConnectionStateTest {
     void applicationsDataSource_isNeverCalledOnTheCallersThread() throws SQLException {
         TestDatabase database = TestDatabase.of(Kind.H2);
         List<Thread> borrowers = new ArrayList<>();
-        Lane lane = lane(new PGSimpleDataSource() {
+        SqlExecutor executor = executor(new PGSimpleDataSource() {
             @Override
             public Connection getConnection() throws SQLException {
                 borrowers.add(Thread.currentThread());
@@ -138,7 +138,7 @@ class ConnectionStateTest {
             }
         });
 
-        lane.call(Repeats.NEVER, WRITE);
+        executor.call(SqlRetryPolicy.NEVER, WRITE);
 
         assertThat(borrowers).hasSize(2).doesNotContain(Thread.currentThread());
     }
@@ -147,13 +147,14 @@ class ConnectionStateTest {
     void actions_runAfterTheEndOfTheirTransaction_whenTheConnectionIsBack() throws SQLException {
         TestDatabase database = TestDatabase.of(Kind.H2);
         try (HikariDataSource pool = database.hikari(1)) {
-            Lane lane = lane(pool);
+            SqlExecutor executor = executor(pool);
             List<String> seen = new ArrayList<>();
-            UserCodeRunner runner = new UserCodeRunner(new SqlClient(pool, "The database"), Framework.onClassPath());
+            UserCodeRunner runner =
+                    new UserCodeRunner(new SqlClient(pool, "The database"), ApplicationFramework.onClassPath());
             UserCodeRunner.Work<Integer> work = local -> {
-                local.afterCommit(() -> seen.add("committed " + lane.call(Repeats.NEVER, WRITE)));
+                local.afterCommit(() -> seen.add("committed " + executor.call(SqlRetryPolicy.NEVER, WRITE)));
                 local.afterRollback(() -> seen.add("rolled back"));
-                return WRITE.run((Session) local.sql());
+                return WRITE.run((SqlSession) local.sql());
             };
 
             runner.run("good", work);
@@ -172,15 +173,15 @@ class ConnectionStateTest {
         Duration limit = Duration.ofSeconds(17);
         int loginTimeout = DriverManager.getLoginTimeout();
         try (OwnPool pool = OwnPool.open(
-                new UrlSource(database.url(), Login.NONE, limit, limit), "test", 2, limit, "The database")) {
-            Lane lane = lane(pool);
+                new UrlSource(database.url(), DriverLogin.NONE, limit, limit), "test", 2, limit, "The database")) {
+            SqlExecutor executor = executor(pool);
             try (Connection one = pool.getConnection();
                     Connection two = pool.getConnection()) {
                 Statements.on(one).execute("SET default_transaction_read_only = on");
                 Statements.on(two).execute("SET default_transaction_read_only = on");
             }
 
-            assertThat(lane.call(Repeats.NEVER, WRITE)).isEqualTo(1);
+            assertThat(executor.call(SqlRetryPolicy.NEVER, WRITE)).isEqualTo(1);
         }
         assertThat(DriverManager.getLoginTimeout()).isEqualTo(loginTimeout);
     }

@@ -13,7 +13,7 @@ class OwnPoolTest {
     @Test
     void pool_canReadItsLoginTimeout() throws SQLException {
         Duration wait = Duration.ofSeconds(3);
-        UrlSource source = new UrlSource(TestDatabase.of(Kind.H2).url(), Login.NONE, wait, wait);
+        UrlSource source = new UrlSource(TestDatabase.of(Kind.H2).url(), DriverLogin.NONE, wait, wait);
         try (OwnPool pool = OwnPool.open(source, "own", 1, wait, "The database")) {
             assertThat(pool.getLoginTimeout()).isPositive();
         }
@@ -23,7 +23,7 @@ class OwnPoolTest {
     @Test
     void connectionsThatThePoolHasMissed_areClosedWithIt() throws SQLException {
         Duration wait = Duration.ofSeconds(20);
-        UrlSource source = new UrlSource(TestDatabase.of(Kind.POSTGRESQL).url(), Login.NONE, wait, wait);
+        UrlSource source = new UrlSource(TestDatabase.of(Kind.POSTGRESQL).url(), DriverLogin.NONE, wait, wait);
         OwnPool pool = OwnPool.open(source, "own", 1, wait, "The database");
         Connection before = pool.getDataSource().getConnection();
 

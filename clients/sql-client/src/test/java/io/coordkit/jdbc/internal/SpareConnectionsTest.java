@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal;
 
-import static io.coordkit.jdbc.internal.TestDatabase.lane;
+import static io.coordkit.jdbc.internal.TestDatabase.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers may hold all connections of the pool while they wait for Coordkit. */
 class SpareConnectionsTest {
-    private static final Lane.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1");
+    private static final SqlExecutor.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1");
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final ExecutorService callers = Executors.newCachedThreadPool();
@@ -45,10 +45,10 @@ class SpareConnectionsTest {
         return resource;
     }
 
-    private Lane reserved(DataSource pool, Lane.Use use) {
-        Lane lane = lane(pool, use, Limits.MINUTE);
-        opened.add(lane::release);
-        return lane;
+    private SqlExecutor reserved(DataSource pool, SqlExecutor.Use use) {
+        SqlExecutor executor = executor(pool, use, StatementTimeouts.MINUTE);
+        opened.add(executor::release);
+        return executor;
     }
 
     private DataSource pool(String product, TestDatabase database, int size) throws SQLException {
@@ -73,9 +73,9 @@ class SpareConnectionsTest {
     }
 
     /** Waits much less than the pools do. */
-    private void assertWritesArrive(Lane lane, int writes) throws Exception {
-        CompletableFuture.allOf(Stream.generate(
-                                () -> CompletableFuture.runAsync(() -> lane.call(Repeats.NEVER, WRITE), callers))
+    private void assertWritesArrive(SqlExecutor executor, int writes) throws Exception {
+        CompletableFuture.allOf(Stream.generate(() ->
+                                CompletableFuture.runAsync(() -> executor.call(SqlRetryPolicy.NEVER, WRITE), callers))
                         .limit(writes)
                         .toArray(CompletableFuture<?>[]::new))
                 .get(20, TimeUnit.SECONDS);
@@ -86,10 +86,10 @@ class SpareConnectionsTest {
     void exhaustedPool_stillServesEveryCall(String product) throws Exception {
         TestDatabase database = TestDatabase.of(Kind.H2);
         DataSource pool = pool(product, database, 8);
-        Lane lane = reserved(pool, Lane.Use.STATEMENTS);
+        SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
         hold(pool, 7);
 
-        assertWritesArrive(lane, 50);
+        assertWritesArrive(executor, 50);
 
         assertThat(database.number("SELECT n FROM t")).isEqualTo(50);
     }
@@ -110,32 +110,32 @@ class SpareConnectionsTest {
         });
         pool.setJdbcUrl(TestDatabase.of(Kind.H2).url());
         pool.setMaximumPoolSize(5);
-        Lane lane = reserved(pool, Lane.Use.STATEMENTS);
+        SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
 
         burst.set(true);
 
-        assertWritesArrive(lane, 1);
+        assertWritesArrive(executor, 1);
     }
 
     @Test
     void closedPool_endsTheKeeper_alsoWithoutARelease() throws SQLException {
         var pool = TestDatabase.of(Kind.H2).tomcat(8);
-        Lane lane = reserved(pool, Lane.Use.STATEMENTS);
-        assertThat(lane.isIndependent()).isTrue();
+        SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        assertThat(executor.isIndependent()).isTrue();
 
         pool.close();
 
-        Patiently.await("the spare is gone", Duration.ofSeconds(20), () -> !lane.isIndependent());
+        Patiently.await("the spare is gone", Duration.ofSeconds(20), () -> !executor.isIndependent());
     }
 
     @Test
     void applicationsCodeOnItsSpareConnection_canCallCoordkit() throws Exception {
         HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(10));
-        Lane statements = reserved(pool, Lane.Use.STATEMENTS);
-        Lane steps = reserved(pool, Lane.Use.USER_CODE);
+        SqlExecutor statements = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor steps = reserved(pool, SqlExecutor.Use.USER_CODE);
         hold(pool, 8);
 
-        assertThat(steps.<Integer>call(Repeats.NEVER, step -> statements.call(Repeats.NEVER, WRITE)))
+        assertThat(steps.<Integer>call(SqlRetryPolicy.NEVER, step -> statements.call(SqlRetryPolicy.NEVER, WRITE)))
                 .isEqualTo(1);
     }
 
@@ -144,18 +144,18 @@ class SpareConnectionsTest {
     void allClientsTogether_leaveHalfOfThePool_andAtLeastFour(int size, int kept) throws SQLException {
         HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(size));
 
-        List<Lane> lanes = Stream.generate(() -> reserved(pool, Lane.Use.RENEWALS))
+        List<SqlExecutor> executors = Stream.generate(() -> reserved(pool, SqlExecutor.Use.RENEWALS))
                 .limit(7)
                 .toList();
 
-        assertThat(lanes).filteredOn(Lane::isIndependent).hasSize(kept);
+        assertThat(executors).filteredOn(SqlExecutor::isIndependent).hasSize(kept);
     }
 
     @Test
     void clientsOnOnePool_shareOneConnection_untilTheLastHasLeft() throws Exception {
         HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(5));
-        Lane first = reserved(pool, Lane.Use.STATEMENTS);
-        Lane second = reserved(pool, Lane.Use.STATEMENTS);
+        SqlExecutor first = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor second = reserved(pool, SqlExecutor.Use.STATEMENTS);
         hold(pool, 4);
 
         first.release();
@@ -173,7 +173,7 @@ class SpareConnectionsTest {
     void spareConnection_isExchanged() throws Exception {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
         HikariDataSource pool = closeLater(database.hikari(5));
-        reserved(pool, Lane.Use.STATEMENTS);
+        reserved(pool, SqlExecutor.Use.STATEMENTS);
         long newest = database.number("SELECT " + startedAt("max"));
 
         pool.getHikariPoolMXBean().softEvictConnections();
@@ -193,8 +193,8 @@ class SpareConnectionsTest {
     void renewalsOnASmallPool_keepTheOfferedConnection_andReplaceItIfTheServerHasClosedIt() throws Exception {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
         HikariDataSource pool = closeLater(database.hikari(2));
-        Lane renewals = reserved(pool, Lane.Use.RENEWALS);
-        reserved(pool, Lane.Use.STATEMENTS).once(session -> {
+        SqlExecutor renewals = reserved(pool, SqlExecutor.Use.RENEWALS);
+        reserved(pool, SqlExecutor.Use.STATEMENTS).once(session -> {
             renewals.keep(session);
             session.execute("SET idle_session_timeout = '1s'; SET application_name = 'kept'");
             return true;
@@ -220,7 +220,7 @@ class SpareConnectionsTest {
     void keptConnectionThatDiedOverNight_isLentToNobody(String product, Kind kind, boolean released) throws Exception {
         TestDatabase database = TestDatabase.of(kind);
         DataSource pool = pool(product, database, 1);
-        Lane renewals = reserved(pool, Lane.Use.RENEWALS);
+        SqlExecutor renewals = reserved(pool, SqlExecutor.Use.RENEWALS);
         boolean isMariaDb = kind == Kind.MARIADB;
         long kept = renewals.once(sql ->
                 sql.one(row -> row.getLong(1), isMariaDb ? "SELECT CONNECTION_ID()" : "SELECT pg_backend_pid()"));

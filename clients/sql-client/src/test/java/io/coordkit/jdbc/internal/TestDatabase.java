@@ -35,17 +35,17 @@ record TestDatabase(String url) {
         return database;
     }
 
-    /** Starts a client, and returns a lane that has asked for a spare connection. */
-    static Lane lane(DataSource source, Lane.Use use, Limits limits) {
+    /** Starts a client, and returns an executor that has asked for a spare connection. */
+    static SqlExecutor executor(DataSource source, SqlExecutor.Use use, StatementTimeouts limits) {
         SqlClient client = new SqlClient(source, "The database");
         client.start(Optional.empty(), (session, tables) -> tables.find(session, "t"));
-        Lane lane = client.lane(use, limits);
-        lane.reserve();
-        return lane;
+        SqlExecutor executor = client.sqlExecutor(use, limits);
+        executor.reserve();
+        return executor;
     }
 
-    static Lane lane(DataSource source) {
-        return lane(source, Lane.Use.STATEMENTS, Limits.MINUTE);
+    static SqlExecutor executor(DataSource source) {
+        return executor(source, SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
     }
 
     Connection connect() throws SQLException {

@@ -1,12 +1,12 @@
 package io.coordkit.jdbc.internal;
 
-import static io.coordkit.jdbc.internal.TestDatabase.lane;
+import static io.coordkit.jdbc.internal.TestDatabase.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import io.coordkit.testkit.Patiently;
@@ -38,15 +38,16 @@ class TimeLimitsTest {
                 : "SELECT count(*) FROM information_schema.processlist WHERE db = DATABASE() AND info LIKE 'UPDATE%'";
         try (HikariDataSource pool = database.hikari(2);
                 Connection operator = lockingTheRow(database)) {
-            Lane lane = lane(pool, Lane.Use.STATEMENTS, Limits.atMost(Duration.ofSeconds(5)));
+            SqlExecutor executor =
+                    executor(pool, SqlExecutor.Use.STATEMENTS, StatementTimeouts.atMost(Duration.ofSeconds(5)));
 
-            assertThatThrownBy(() -> lane.call(Repeats.NEVER, sql -> sql.update(WRITE, 1)))
+            assertThatThrownBy(() -> executor.call(SqlRetryPolicy.NEVER, sql -> sql.update(WRITE, 1)))
                     .isInstanceOf(BackendUnreachableException.class)
                     .hasMessageContainingAll("The database failed", "cancelled", "locked rows");
 
             Patiently.await("the statement has ended", Duration.ofSeconds(20), () -> database.number(running) == 0);
             operator.rollback();
-            lane.call(Repeats.NEVER, sql -> sql.update(WRITE, 1));
+            executor.call(SqlRetryPolicy.NEVER, sql -> sql.update(WRITE, 1));
             assertThat(database.number("SELECT n FROM t")).isEqualTo(1);
         }
     }
@@ -54,9 +55,10 @@ class TimeLimitsTest {
     @Test
     void queryTimeoutOfTheApplication_replacesTheDefaultLimit_forItsStatement() throws SQLException {
         try (HikariDataSource pool = TestDatabase.of(Kind.POSTGRESQL).hikari(1)) {
-            Lane lane = lane(pool, Lane.Use.USER_CODE, Limits.unlessSet(Duration.ofSeconds(2)));
+            SqlExecutor executor =
+                    executor(pool, SqlExecutor.Use.USER_CODE, StatementTimeouts.unlessSet(Duration.ofSeconds(2)));
 
-            int limitAfterwards = lane.once(session -> {
+            int limitAfterwards = executor.once(session -> {
                 try (Statement slow = session.connection().createStatement()) {
                     session.runForUser(slow, Duration.ofMinutes(1), () -> slow.execute("SELECT pg_sleep(3)"));
                     return session.connection().getNetworkTimeout();
@@ -73,23 +75,24 @@ class TimeLimitsTest {
     void shortWaitForALockedRow_appliesOnlyToItsStatements(Kind kind) throws SQLException {
         TestDatabase database = TestDatabase.of(kind);
         try (HikariDataSource pool = database.hikari(1)) {
-            Lane lane = lane(pool);
-            Lane.Work<Integer> lockWait =
+            SqlExecutor executor = executor(pool);
+            SqlExecutor.Work<Integer> lockWait =
                     sql -> sql.dialect().lockWait(sql).orElseThrow().seconds();
-            Lane.Work<Integer> brief = sql -> sql.waitingAtMost(Duration.ofSeconds(1), () -> sql.update(WRITE, 1));
-            int before = lane.once(lockWait);
+            SqlExecutor.Work<Integer> brief =
+                    sql -> sql.waitingAtMost(Duration.ofSeconds(1), () -> sql.update(WRITE, 1));
+            int before = executor.once(lockWait);
             for (int i = 0; i < 8; i++) {
-                assertThat(lane.once(brief)).isEqualTo(1);
+                assertThat(executor.once(brief)).isEqualTo(1);
             }
 
             try (Connection operator = lockingTheRow(database)) {
-                assertThatThrownBy(() -> lane.once(brief))
-                        .extracting(Failure::of)
-                        .isEqualTo(Failure.LOCK_TIMEOUT);
+                assertThatThrownBy(() -> executor.once(brief))
+                        .extracting(SqlFailureKind::of)
+                        .isEqualTo(SqlFailureKind.LOCK_TIMEOUT);
                 operator.rollback();
             }
 
-            assertThat(lane.once(lockWait)).isEqualTo(before);
+            assertThat(executor.once(lockWait)).isEqualTo(before);
         }
     }
 
@@ -100,9 +103,9 @@ class TimeLimitsTest {
             pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
             AtomicInteger attempts = new AtomicInteger();
 
-            lane(pool)
+            executor(pool)
                     .call(
-                            Repeats.afterContention(Duration.ofMinutes(1)),
+                            SqlRetryPolicy.afterContention(Duration.ofMinutes(1)),
                             sql -> sql.inTransaction(() -> {
                                 sql.execute("SELECT n FROM t");
                                 if (attempts.incrementAndGet() == 1) {

@@ -4,7 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.Credentials;
-import io.coordkit.internal.Inspection;
+import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.internal.VersionConflict;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class ZooKeeperConnection {
             String keyStart,
             Function<ZooKeeperConnection, T> owner) {
         Credentials account = address.credentials(settings, keyStart);
-        boolean isInspected = Inspection.isOn(settings);
+        boolean isInspected = ReadOnlyOpening.isOn(settings);
         String chroot = address.chroot().isEmpty() ? "" : "/" + address.chroot();
         String top = address.top(settings, keyStart).substring(isInspected ? chroot.length() : 0);
         ZKClientConfig config = ZooKeeperTls.config(address, settings, keyStart);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** One row in the table of lock faults. It shows which fault was caused, which lock was tested, and what happened. */
-record FaultReport(String lock, String fault, History history, Optional<Duration> nextHolder) {
+record FaultReport(String lock, String fault, ResourceHistory history, Optional<Duration> nextHolder) {
     private static final Path TABLE = Path.of("target", "lock-faults.md");
 
     /** Prints the row, and appends it to the table of this module. */

@@ -29,7 +29,7 @@ public final class FaultRun implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final FaultStore store;
-    private final WorkerPool processes;
+    private final WorkerProcesses processes;
     private final Duration ttl;
     private final boolean tokensSurviveDataLoss;
     private final int connectionsBefore;
@@ -74,7 +74,7 @@ public final class FaultRun implements AutoCloseable {
     /** Starts the processes that compete for the lock. The caller closes the store. */
     FaultRun(
             FaultStore store,
-            WorkerPool processes,
+            WorkerProcesses processes,
             Duration ttl,
             String settings,
             GuardedResource resource,
@@ -245,7 +245,7 @@ public final class FaultRun implements AutoCloseable {
         return resource.history().entriesOf(worker.number, since);
     }
 
-    History history() {
+    ResourceHistory history() {
         return resource.history();
     }
 

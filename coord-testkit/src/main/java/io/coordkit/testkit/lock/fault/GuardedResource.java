@@ -65,8 +65,8 @@ final class GuardedResource implements AutoCloseable {
     }
 
     /** The events so far. */
-    synchronized History history() {
-        return new History(events);
+    synchronized ResourceHistory history() {
+        return new ResourceHistory(events);
     }
 
     /**

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Tests how a lock behaves during faults. Three processes compete for the lock and write to a resource that it guards,
- * and the test causes a fault. Then it compares the recorded events with the models that {@code History} describes.
+ * and the test causes a fault. Then it compares the recorded events with the models that {@code ResourceHistory} describes.
  * Each fault is tested on servers of its own, and has a row in the table of {@code docs/contributors/guarantees.md}.
  *
  * <p>For a Coordkit lock, the following must be true after every fault:
@@ -81,7 +81,7 @@ public abstract class LockFaultSuite {
     Stream<DynamicTest> faultsAreSurvived() {
         Duration soak = Duration.parse(System.getProperty("coordkit.soak.faults", "PT0S"));
         long begun = System.nanoTime();
-        WorkerPool processes = WorkerPool.of(subject());
+        WorkerProcesses processes = WorkerProcesses.of(subject());
         int nth = Math.min(4, faults().size()); // so that a suite with fewer faults tests one of them
         impossible()
                 .forEach((fault, why) ->
@@ -92,7 +92,7 @@ public abstract class LockFaultSuite {
                                 DynamicTest.dynamicTest(fault.name() + ", " + round, () -> survive(fault, processes))));
     }
 
-    private void survive(LockFault fault, WorkerPool processes) throws Exception {
+    private void survive(LockFault fault, WorkerProcesses processes) throws Exception {
         boolean ours = subject() == CoordkitSubject.class; // other libraries are measured, but cannot fail the test
         String settings = fault.fair() ? " fair=true" : "";
         try (FaultStore store = startStore();
@@ -141,7 +141,7 @@ public abstract class LockFaultSuite {
     }
 
     private void judge(FaultReport report, LockFault fault, List<String> left) {
-        History history = report.history();
+        ResourceHistory history = report.history();
         assertThat(history.staleAccepted()).as("stale writes accepted").isEmpty();
         assertThat(fault.fencedOnly() ? List.of() : history.overlaps(ttl().dividedBy(5)))
                 .as("holders that were told of their loss after another process had the lock")

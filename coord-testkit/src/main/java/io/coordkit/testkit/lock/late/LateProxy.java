@@ -17,14 +17,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A TCP proxy that applies the faults of a {@link Route} to single requests. It keeps the order of the bytes within a
+ * A TCP proxy that applies the faults of a {@link FaultyRoute} to single requests. It keeps the order of the bytes within a
  * connection. So a delay also holds back what follows, and a loss ends the connection. Thread-safe.
  */
 final class LateProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
-    private final Route route;
-    private final Framing framing;
+    private final FaultyRoute route;
+    private final MessageFraming framing;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "coordkit-late-proxy");
@@ -36,7 +36,7 @@ final class LateProxy implements AutoCloseable {
         void run() throws IOException;
     }
 
-    private LateProxy(ServerSocket listener, int target, Route route, Framing framing) {
+    private LateProxy(ServerSocket listener, int target, FaultyRoute route, MessageFraming framing) {
         this.listener = listener;
         this.target = target;
         this.route = route;
@@ -44,7 +44,7 @@ final class LateProxy implements AutoCloseable {
     }
 
     /** Starts a proxy to the given port of this machine. */
-    static LateProxy to(int port, Route route, Framing framing) {
+    static LateProxy to(int port, FaultyRoute route, MessageFraming framing) {
         try {
             ServerSocket listener = new ServerSocket(FreePort.find(), 200, InetAddress.getLoopbackAddress());
             LateProxy proxy = new LateProxy(listener, port, route, framing);
@@ -138,7 +138,7 @@ final class LateProxy implements AutoCloseable {
             boolean endsLater = false;
             try {
                 for (byte[] bytes = framing.next(in); bytes.length > 0; bytes = framing.next(in)) {
-                    Route.Request request = route.enter(bytes);
+                    FaultyRoute.Request request = route.enter(bytes);
                     if (request.fault() == MessageFault.REORDER) {
                         endsLater = true;
                         sendLast(request, bytes, answered);
@@ -156,7 +156,7 @@ final class LateProxy implements AutoCloseable {
         }
 
         /** The server does not learn of the cut before it has received the request. */
-        private void sendLast(Route.Request request, byte[] bytes, CompletableFuture<Void> answered) {
+        private void sendLast(FaultyRoute.Request request, byte[] bytes, CompletableFuture<Void> answered) {
             route.sendLate(
                     request,
                     () -> start(() -> {
@@ -167,7 +167,7 @@ final class LateProxy implements AutoCloseable {
         }
 
         /** Returns false if the connection is cut. */
-        private boolean forward(Route.Request request, byte[] bytes) throws IOException {
+        private boolean forward(FaultyRoute.Request request, byte[] bytes) throws IOException {
             switch (request.fault()) {
                 case DROP_REQUEST -> {
                     return false;
@@ -187,7 +187,9 @@ final class LateProxy implements AutoCloseable {
 
         private void forwardAnswers() throws IOException {
             InputStream in = new BufferedInputStream(server.getInputStream());
-            for (byte[] bytes = Framing.BYTES.next(in); bytes.length > 0; bytes = Framing.BYTES.next(in)) {
+            for (byte[] bytes = MessageFraming.BYTES.next(in);
+                    bytes.length > 0;
+                    bytes = MessageFraming.BYTES.next(in)) {
                 answersDue.join();
                 try {
                     client.getOutputStream().write(bytes);

@@ -67,13 +67,14 @@ public abstract class LockLateMessagesContract {
     void L80_lateAndLostMessages_neitherShareNorBlockALock() throws Exception {
         long seed = TestSize.seed(getClass());
         Random random = new Random(seed);
-        Run run = new Run(ttl());
-        Observer observer = Observer.of(run, open(run, "observer", random));
+        LateMessagesRun run = new LateMessagesRun(ttl());
+        StoreObserver observer = StoreObserver.of(run, open(run, "observer", random));
         List<Callable<Boolean>> tasks = new ArrayList<>(List.of(() -> awaitEnough(run)));
         for (int i = 1; i <= CLIENTS; i++) {
             LockClient client = open(run, "client " + i, random);
             for (int k = 1; k <= CALLERS_PER_CLIENT; k++) {
-                tasks.add(new Caller(run, "caller " + i + "." + k, client, observer, new Random(random.nextLong())));
+                tasks.add(new RandomLockCaller(
+                        run, "caller " + i + "." + k, client, observer, new Random(random.nextLong())));
             }
         }
         networks.stream().skip(1).forEach(UnreliableNetwork::beginFaults);
@@ -98,7 +99,7 @@ public abstract class LockLateMessagesContract {
         }
     }
 
-    private LockClient open(Run run, String name, Random random) {
+    private LockClient open(LateMessagesRun run, String name, Random random) {
         UnreliableNetwork network = new UnreliableNetwork(run, name, new Random(random.nextLong()));
         networks.add(network);
         LockClient client = Locks.on(
@@ -110,13 +111,13 @@ public abstract class LockLateMessagesContract {
     }
 
     /** Ends the run when it has tested enough, or has found a violation. Returns false if it made too little progress. */
-    private static boolean awaitEnough(Run run) {
+    private static boolean awaitEnough(LateMessagesRun run) {
         long began = System.nanoTime();
         long end = began + run.ttls(TTLS_WITH_FAULTS).toNanos();
         try {
             while (run.violations().isEmpty() && System.nanoTime() - end < PATIENCE.toNanos()) {
                 if (System.nanoTime() - end > 0
-                        && run.counts().getOrDefault(Caller.HOLD, 0) >= LEAST_HOLDS
+                        && run.counts().getOrDefault(RandomLockCaller.HOLD, 0) >= LEAST_HOLDS
                         && !run.counts().containsValue(0)) {
                     return true;
                 }
@@ -129,7 +130,7 @@ public abstract class LockLateMessagesContract {
     }
 
     /** All holds are closed. After the last late request, a lock may stay taken for one TTL. */
-    private void requireAllFree(Observer observer) throws Exception {
+    private void requireAllFree(StoreObserver observer) throws Exception {
         for (LockClient client : clients) {
             // Keeps the client's session alive, and with it any forgotten request. Closed with the client.
             var unused = client.mutex("session:" + UUID.randomUUID()).acquire(PATIENCE);

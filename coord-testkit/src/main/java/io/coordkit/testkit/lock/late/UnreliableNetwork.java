@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * their locks as plain text, so do not use TLS. Thread-safe.
  */
 public final class UnreliableNetwork {
-    private final Run run;
+    private final LateMessagesRun run;
     private final String client;
     private final Random random;
-    private final List<Route> routes = new CopyOnWriteArrayList<>();
+    private final List<FaultyRoute> routes = new CopyOnWriteArrayList<>();
     private final List<LateProxy> proxies = new CopyOnWriteArrayList<>();
-    private @Nullable Route calls;
+    private @Nullable FaultyRoute calls;
     private volatile boolean unreliable;
 
-    UnreliableNetwork(Run run, String client, Random random) {
+    UnreliableNetwork(LateMessagesRun run, String client, Random random) {
         this.run = run;
         this.client = client;
         this.random = random;
@@ -35,7 +35,7 @@ public final class UnreliableNetwork {
      * @return the address to which the backend must connect, for example {@code 127.0.0.1:12345}
      */
     public String tcp(int port) {
-        return proxy(port, Protocol.TCP, Framing.BYTES);
+        return proxy(port, StoreProtocol.TCP, MessageFraming.BYTES);
     }
 
     /**
@@ -43,10 +43,10 @@ public final class UnreliableNetwork {
      * require a password, and the locks must be in database 0.
      */
     public String redis(int port) {
-        return proxy(port, Protocol.REDIS, Framing.REDIS_COMMANDS);
+        return proxy(port, StoreProtocol.REDIS, MessageFraming.REDIS_COMMANDS);
     }
 
-    private String proxy(int port, Protocol protocol, Framing framing) {
+    private String proxy(int port, StoreProtocol protocol, MessageFraming framing) {
         LateProxy proxy = LateProxy.to(port, route(client + " to :" + port, protocol), framing);
         proxies.add(proxy);
         return proxy.address();
@@ -61,8 +61,8 @@ public final class UnreliableNetwork {
      * @return the answer. Fails with an {@link IOException} as the cause if the request or the answer is lost
      */
     public <T> CompletableFuture<T> call(byte[] request, Supplier<CompletableFuture<T>> send) {
-        Route route = calls();
-        Route.Request entered = route.enter(request);
+        FaultyRoute route = calls();
+        FaultyRoute.Request entered = route.enter(request);
         Supplier<CompletableFuture<T>> exchange =
                 () -> send.get().thenCompose(answer -> route.overtake(entered).thenApply(followed -> answer));
         Supplier<CompletableFuture<T>> loss = () -> route.delay()
@@ -81,15 +81,15 @@ public final class UnreliableNetwork {
         };
     }
 
-    private synchronized Route calls() {
+    private synchronized FaultyRoute calls() {
         if (calls == null) {
-            calls = route(client, Protocol.CALLS);
+            calls = route(client, StoreProtocol.CALLS);
         }
         return calls;
     }
 
-    private Route route(String name, Protocol protocol) {
-        Route route = new Route(run, name, protocol, new Random(random.nextLong()), () -> unreliable);
+    private FaultyRoute route(String name, StoreProtocol protocol) {
+        FaultyRoute route = new FaultyRoute(run, name, protocol, new Random(random.nextLong()), () -> unreliable);
         routes.add(route);
         return route;
     }
@@ -100,7 +100,7 @@ public final class UnreliableNetwork {
     }
 
     boolean hasLateRequests() {
-        return routes.stream().anyMatch(Route::hasLateRequests);
+        return routes.stream().anyMatch(FaultyRoute::hasLateRequests);
     }
 
     void close() {

@@ -47,7 +47,7 @@ public final class EtcdIds {
      * @throws io.coordkit.BackendUnreachableException if etcd does not answer
      */
     public static WorkerLeaseSource workers(Client client) {
-        return EtcdOpener.workers(client, Settings.NONE, () -> {});
+        return EtcdIdOpener.workers(client, Settings.NONE, () -> {});
     }
 
     /**
@@ -61,7 +61,7 @@ public final class EtcdIds {
     public static WorkerLeaseSource workers(String uri, Optional<Path> trusted) {
         Map<String, String> settings =
                 trusted.map(file -> Map.of("worker-ca", file.toString())).orElse(Map.of());
-        return EtcdOpener.workers(uri, new Settings("", settings));
+        return EtcdIdOpener.workers(uri, new Settings("", settings));
     }
 
     /**

@@ -25,13 +25,13 @@ public final class EtcdRangeProvider implements RangeAllocatorProvider {
 
     @Override
     public RangeAllocator open(String uri, Settings settings) {
-        return EtcdOpener.ranges(uri, settings);
+        return EtcdIdOpener.ranges(uri, settings);
     }
 
     @Override
     public Optional<RangeAllocator> using(Object client, Settings settings) {
         return client instanceof Client etcd
-                ? Optional.of(EtcdOpener.ranges(etcd, settings, () -> {}))
+                ? Optional.of(EtcdIdOpener.ranges(etcd, settings, () -> {}))
                 : Optional.empty();
     }
 }

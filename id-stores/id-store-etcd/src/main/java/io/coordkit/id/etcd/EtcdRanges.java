@@ -36,8 +36,8 @@ import java.util.function.Supplier;
  */
 final class EtcdRanges implements RangeAllocator, CounterSource {
     private static final int MAX_STEP = 1_000_000_000;
-    private static final EtcdCalls CALLS = new EtcdCalls(Duration.ofSeconds(1), Duration.ofSeconds(10));
-    private static final EtcdCalls PROBE = new EtcdCalls(Duration.ofSeconds(1), Duration.ofSeconds(5));
+    private static final EtcdIdCalls CALLS = new EtcdIdCalls(Duration.ofSeconds(1), Duration.ofSeconds(10));
+    private static final EtcdIdCalls PROBE = new EtcdIdCalls(Duration.ofSeconds(1), Duration.ofSeconds(5));
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final Backoff BACKOFF = Backoff.forContention(Duration.ofMillis(20), Duration.ofMillis(20));
 

@@ -25,13 +25,13 @@ public final class EtcdWorkerLeaseProvider implements WorkerLeaseProvider {
 
     @Override
     public WorkerLeaseSource open(String uri, Settings settings) {
-        return EtcdOpener.workers(uri, settings);
+        return EtcdIdOpener.workers(uri, settings);
     }
 
     @Override
     public Optional<WorkerLeaseSource> using(Object client, Settings settings) {
         return client instanceof Client etcd
-                ? Optional.of(EtcdOpener.workers(etcd, settings, () -> {}))
+                ? Optional.of(EtcdIdOpener.workers(etcd, settings, () -> {}))
                 : Optional.empty();
     }
 }

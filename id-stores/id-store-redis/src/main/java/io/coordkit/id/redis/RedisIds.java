@@ -67,7 +67,7 @@ public final class RedisIds {
      * @throws io.coordkit.BackendUnreachableException if Redis does not answer
      */
     public static WorkerLeaseSource workers(String uri) {
-        return workersOver(RedisOpener.open(uri, Settings.NONE, ""));
+        return workersOver(RedisIdOpener.open(uri, Settings.NONE, ""));
     }
 
     /** Leases worker numbers through this connection, which is closed with the returned source. */

@@ -4,8 +4,8 @@ import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.spi.RangeAllocatorProvider;
-import io.coordkit.internal.Inspection;
 import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.internal.Stores;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
@@ -42,7 +42,7 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
 
     @Override
     public RangeAllocator open(String uri, Settings settings) {
-        return overFloor(() -> RedisOpener.open(uri, settings, ""), settings);
+        return overFloor(() -> RedisIdOpener.open(uri, settings, ""), settings);
     }
 
     @Override
@@ -65,7 +65,8 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
         RangeAllocator floor = Stores.opening("ids")
                 .below("floor")
                 .open(() -> RangeAllocators.open(
-                        floorUri, Inspection.isOn(settings) ? Inspection.mark(floorSettings) : floorSettings));
+                        floorUri,
+                        ReadOnlyOpening.isOn(settings) ? ReadOnlyOpening.mark(floorSettings) : floorSettings));
         try {
             floorSettings.refuseUnread();
             RedisConnection redis = PrefixedConnection.of(opener.get(), prefix);

@@ -56,7 +56,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
                     "The floor of ids in Redis must be a store whose ranges ascend, so it cannot consist of several"
                             + " databases");
         }
-        RedisChecks.requireForRanges(redis, key(""));
+        RedisIdChecks.requireForRanges(redis, key(""));
         return new RedisRanges(redis, floor, options, onClose);
     }
 
@@ -145,7 +145,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
                         reserved > 0 ? number(reply.get(0)) + number(reply.get(1)) : below.next(),
                         below.left() + reserved,
                         options.step(),
-                        below.trouble()))
+                        below.problem()))
                 .toList();
     }
 

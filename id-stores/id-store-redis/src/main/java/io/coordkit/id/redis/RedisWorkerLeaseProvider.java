@@ -31,7 +31,7 @@ public final class RedisWorkerLeaseProvider implements WorkerLeaseProvider {
     @Override
     public WorkerLeaseSource open(String uri, Settings settings) {
         KeyPrefix prefix = KeyPrefix.of(settings, "worker-");
-        return RedisIds.workersOver(PrefixedConnection.of(RedisOpener.open(uri, settings, "worker-"), prefix));
+        return RedisIds.workersOver(PrefixedConnection.of(RedisIdOpener.open(uri, settings, "worker-"), prefix));
     }
 
     @Override

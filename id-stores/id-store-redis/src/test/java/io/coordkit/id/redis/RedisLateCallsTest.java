@@ -34,7 +34,7 @@ class RedisLateCallsTest {
 
     private final String tag = "late-" + UUID.randomUUID();
     private final RedisConnection redis =
-            Patiently.open(() -> RedisOpener.open(Servers.shared().redis().uri(), Settings.NONE, ""));
+            Patiently.open(() -> RedisIdOpener.open(Servers.shared().redis().uri(), Settings.NONE, ""));
 
     @AfterEach
     void close() {

@@ -5,11 +5,11 @@ import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.id.sql.Numbering.Row;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.id.sql.RangeNumbering.Row;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.EnumSet;
@@ -27,10 +27,10 @@ import org.slf4j.LoggerFactory;
 final class CounterTable implements RangeTable {
     private static final Logger log = LoggerFactory.getLogger(CounterTable.class);
 
-    private final Table table;
+    private final QualifiedTable table;
     private final String name;
     private final String tagColumn;
-    private final Numbering numbering;
+    private final RangeNumbering numbering;
     private final String select;
     private final String insert;
     // The version shows whether another client has updated the row since it was read. max_id is compared too, because a
@@ -44,7 +44,7 @@ final class CounterTable implements RangeTable {
      */
     private volatile long largest = Long.MAX_VALUE;
 
-    private CounterTable(Table table, String tagColumn, boolean versioned, Numbering numbering) {
+    private CounterTable(QualifiedTable table, String tagColumn, boolean versioned, RangeNumbering numbering) {
         this.table = table;
         this.name = table.shown();
         this.tagColumn = tagColumn;
@@ -60,19 +60,20 @@ final class CounterTable implements RangeTable {
     }
 
     /** @param create whether to create the table if it does not exist */
-    static SqlClient.Start<CounterTable> classic(Numbering numbering, boolean create) {
+    static SqlClient.Start<CounterTable> classic(RangeNumbering numbering, boolean create) {
         return (session, tables) -> new CounterTable(
                         find(session, tables, "id_generator", create), "biz_type", true, numbering)
                 .checked(session, tables);
     }
 
-    static SqlClient.Start<CounterTable> leaf(Numbering numbering, boolean create) {
+    static SqlClient.Start<CounterTable> leaf(RangeNumbering numbering, boolean create) {
         return (session, tables) -> new CounterTable(
                         find(session, tables, "leaf_alloc", create), "biz_tag", false, numbering)
                 .checked(session, tables);
     }
 
-    private static Table find(Session session, Tables tables, String name, boolean create) throws SQLException {
+    private static QualifiedTable find(SqlSession session, TableCatalog tables, String name, boolean create)
+            throws SQLException {
         return create ? tables.create(session, name, CounterTable.class) : tables.find(session, name);
     }
 
@@ -84,11 +85,11 @@ final class CounterTable implements RangeTable {
     }
 
     @Override
-    public Table table() {
+    public QualifiedTable table() {
         return table;
     }
 
-    private CounterTable checked(Session session, Tables tables) throws SQLException {
+    private CounterTable checked(SqlSession session, TableCatalog tables) throws SQLException {
         if (tables.lacks(session, table)) {
             return this;
         }
@@ -97,7 +98,7 @@ final class CounterTable implements RangeTable {
             session.execute(
                     "UPDATE " + table + " SET max_id = max_id WHERE 1 = 0"); // fails without the right to update
         }
-        largest = Tables.largest(session, table, "max_id");
+        largest = TableCatalog.largest(session, table, "max_id");
         if (largest < Long.MAX_VALUE) {
             log.warn(
                     "Table {} can allocate ids only up to {}, the largest number that its column max_id can hold. {}",
@@ -108,7 +109,7 @@ final class CounterTable implements RangeTable {
         return this;
     }
 
-    private String remedy(Session session) {
+    private String remedy(SqlSession session) {
         return "To allow more ids, run: " + session.dialect().kind().alterColumn(name, "max_id", "BIGINT NOT NULL");
     }
 
@@ -118,18 +119,18 @@ final class CounterTable implements RangeTable {
      * @return the range that would come next; it is not allocated
      * @throws IdUnavailableException if the settings differ, or if the ids are used up
      */
-    Optional<IdRange> requireMatchingSettings(Session session, String tag) throws SQLException {
+    Optional<IdRange> requireMatchingSettings(SqlSession session, String tag) throws SQLException {
         return find(session, tag).map(row -> numbering.next(tag, row, 0));
     }
 
     @Override
-    public Optional<IdRange> take(Session session, String tag, long wanted) throws SQLException {
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted) throws SQLException {
         Optional<Row> row = find(session, tag);
         if (row.isEmpty()) {
             boolean isDuplicate = !insert(session, tag);
             row = find(session, tag);
             if (isDuplicate && row.isEmpty() && read(session, tag).isEmpty()) {
-                Sequences.refuseNewTag(session, tag, table);
+                SequenceChecks.refuseNewTag(session, tag, table);
             }
         }
         if (row.isEmpty()) {
@@ -146,12 +147,12 @@ final class CounterTable implements RangeTable {
      *
      * @throws IdUnavailableException if the column is too small for that range too
      */
-    private IdRange next(Session session, String tag, Row row, long wanted) throws SQLException {
+    private IdRange next(SqlSession session, String tag, Row row, long wanted) throws SQLException {
         IdRange range = numbering.next(tag, row, wanted);
         if (numbering.maxIdAfter(row, range) <= largest) {
             return range;
         }
-        largest = Tables.largest(session, table, "max_id"); // it may have been altered
+        largest = TableCatalog.largest(session, table, "max_id"); // it may have been altered
         IdRange smallest = numbering.next(tag, row, 0);
         if (numbering.maxIdAfter(row, smallest) > largest) {
             throw IdUnavailableException.lasting(
@@ -163,7 +164,7 @@ final class CounterTable implements RangeTable {
     }
 
     @Override
-    public boolean giveBack(Session session, String tag, IdRange tail) throws SQLException {
+    public boolean giveBack(SqlSession session, String tag, IdRange tail) throws SQLException {
         if (!numbering.takesBack()) {
             return false;
         }
@@ -174,7 +175,7 @@ final class CounterTable implements RangeTable {
     }
 
     @Override
-    public Optional<RangeCounter> counter(Session session, String tag) throws SQLException {
+    public Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException {
         String store = "table " + name;
         try {
             Row row = find(session, tag).orElse(null);
@@ -190,7 +191,7 @@ final class CounterTable implements RangeTable {
         }
     }
 
-    private Optional<Row> find(Session session, String tag) throws SQLException {
+    private Optional<Row> find(SqlSession session, String tag) throws SQLException {
         List<Row> rows = read(session, tag).stream()
                 .filter(found -> found.tag.equals(tag))
                 .map(Found::row)
@@ -201,7 +202,7 @@ final class CounterTable implements RangeTable {
         return rows.stream().findFirst();
     }
 
-    private List<Found> read(Session session, String tag) throws SQLException {
+    private List<Found> read(SqlSession session, String tag) throws SQLException {
         return session.list(
                 row -> new Found(row.getString(1), new Row(row.getLong(2), row.getLong(3), row.getLong(4))),
                 select,
@@ -209,7 +210,7 @@ final class CounterTable implements RangeTable {
     }
 
     /** Inserts the first row of a tag. Returns false for a duplicate key, as when another client was faster. */
-    private boolean insert(Session session, String tag) throws SQLException {
+    private boolean insert(SqlSession session, String tag) throws SQLException {
         Row fresh = numbering.fresh();
         try {
             session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, fresh.maxId(), fresh.step()));
@@ -222,7 +223,7 @@ final class CounterTable implements RangeTable {
         }
     }
 
-    private boolean set(Session session, String tag, Row found, long maxId) throws SQLException {
+    private boolean set(SqlSession session, String tag, Row found, long maxId) throws SQLException {
         List<Long> version = versioned ? List.of(found.version()) : List.of();
         int updated =
                 session.waitingAtMost(LOCK_WAIT, () -> session.update(update, maxId, tag, found.maxId(), version));
@@ -241,7 +242,7 @@ final class CounterTable implements RangeTable {
      * <li>The column is too short, and MySQL without strict SQL mode has cut the tag.
      * </ul>
      */
-    private IdUnavailableException notStored(Session session, String tag) throws SQLException {
+    private IdUnavailableException notStored(SqlSession session, String tag) throws SQLException {
         String reason = read(session, tag).stream()
                 .findFirst()
                 .map(other -> "treats it as '" + other.tag + "', because the collation of column " + tagColumn

@@ -4,9 +4,9 @@ import io.coordkit.CoordException;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.internal.Backoff;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Repeats;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +33,7 @@ final class GroupMember {
     private volatile long failedAt;
     private volatile boolean closed;
 
-    private record Opened(Lane lane, CounterTable table) {}
+    private record Opened(SqlExecutor executor, CounterTable table) {}
 
     GroupMember(int number, IdDatabase database, SqlClient.Start<CounterTable> start, LongSupplier ticker) {
         this.number = number;
@@ -57,7 +57,7 @@ final class GroupMember {
     IdRange allocate(String tag, long wanted) {
         try {
             Opened mine = opened();
-            IdRange range = new SqlRangeAllocator(mine.lane(), mine.table()).allocate(tag, wanted);
+            IdRange range = new SqlRangeAllocator(mine.executor(), mine.table()).allocate(tag, wanted);
             if (failures > 0) {
                 log.info("Database {} of the id ranges answers again and is used", number);
                 failures = 0;
@@ -84,7 +84,7 @@ final class GroupMember {
         }
         try {
             Opened mine = opened();
-            mine.lane().call(Repeats.NEVER, session -> mine.table().requireMatchingSettings(session, tag));
+            mine.executor().call(SqlRetryPolicy.NEVER, session -> mine.table().requireMatchingSettings(session, tag));
         } catch (SettingsMismatchException e) {
             throw e;
         } catch (CoordException e) {
@@ -97,8 +97,8 @@ final class GroupMember {
         String store = "database " + number;
         try {
             Opened mine = opened();
-            return mine.lane()
-                    .call(Repeats.NEVER, session -> mine.table().counter(session, tag))
+            return mine.executor()
+                    .call(SqlRetryPolicy.NEVER, session -> mine.table().counter(session, tag))
                     .map(counter -> counter.in(store));
         } catch (CoordException e) {
             return Optional.of(RangeCounter.failed(store, e));
@@ -130,9 +130,9 @@ final class GroupMember {
             return known;
         }
         CounterTable table = database.start(client, start);
-        Opened mine = new Opened(database.lane(client, table.table()), table);
+        Opened mine = new Opened(database.executor(client, table.table()), table);
         if (!opened.compareAndSet(null, mine) || closed) {
-            mine.lane().release();
+            mine.executor().release();
         }
         return mine;
     }
@@ -141,7 +141,7 @@ final class GroupMember {
         closed = true;
         Opened known = opened.get();
         if (known != null) {
-            known.lane().release();
+            known.executor().release();
         }
     }
 }

@@ -2,14 +2,14 @@ package io.coordkit.id.sql;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Inspection;
+import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
-import io.coordkit.jdbc.internal.Login;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.UrlSource;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,13 +29,13 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
         return new IdDatabase(source, schema, Optional.empty(), false);
     }
 
-    /** Returns the application's database for settings, which may have the mark of {@link Inspection}. */
+    /** Returns the application's database for settings, which may have the mark of {@link ReadOnlyOpening}. */
     static IdDatabase of(DataSource source, Optional<String> schema, Settings settings) {
-        return new IdDatabase(source, schema, Optional.empty(), Inspection.isOn(settings));
+        return new IdDatabase(source, schema, Optional.empty(), ReadOnlyOpening.isOn(settings));
     }
 
     /** A database to which each call opens a new connection. */
-    static IdDatabase at(String jdbcUrl, Login login, Optional<String> schema, Duration limit) {
+    static IdDatabase at(String jdbcUrl, DriverLogin login, Optional<String> schema, Duration limit) {
         return new IdDatabase(
                 new UrlSource(jdbcUrl, login, limit, limit),
                 schema,
@@ -45,9 +45,9 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
                 false);
     }
 
-    /** Returns the database at a URL from settings, which may have the mark of {@link Inspection}. */
-    static IdDatabase at(String jdbcUrl, Login login, Optional<String> schema, Settings settings) {
-        return Inspection.isOn(settings)
+    /** Returns the database at a URL from settings, which may have the mark of {@link ReadOnlyOpening}. */
+    static IdDatabase at(String jdbcUrl, DriverLogin login, Optional<String> schema, Settings settings) {
+        return ReadOnlyOpening.isOn(settings)
                 ? new IdDatabase(
                         new UrlSource(UrlSource.existing(jdbcUrl), login, ANSWER, ANSWER),
                         schema,
@@ -61,15 +61,15 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
         return isInspected ? client.inspect(schema, start) : client.start(schema, start);
     }
 
-    /** Returns the lane for the calls after the start. Checks first that the table has outlived its connection. */
-    Lane lane(SqlClient client, Table table) {
-        Lane lane = client.lane(Lane.Use.STATEMENTS, Limits.unlessSet(ANSWER));
+    /** Returns the executor for the calls after the start. Checks first that the table has outlived its connection. */
+    SqlExecutor executor(SqlClient client, QualifiedTable table) {
+        SqlExecutor executor = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.unlessSet(ANSWER));
         if (ifVanished.isPresent()
-                && lane.call(Repeats.NEVER, sql -> sql.dialect().columns(sql, table))
+                && executor.call(SqlRetryPolicy.NEVER, sql -> sql.dialect().columns(sql, table))
                         .isEmpty()) {
             throw new ConfigurationException(ifVanished.get());
         }
-        lane.reserve();
-        return lane;
+        executor.reserve();
+        return executor;
     }
 }

@@ -4,8 +4,8 @@ import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.jdbc.internal.SqlSession;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,7 +23,7 @@ interface RangeTable {
     /** The guarantees for ranges from this table. */
     Set<RangeGuarantee> guarantees();
 
-    Table table();
+    QualifiedTable table();
 
     /**
      * Allocates the next range of a tag. Returns empty if another client has changed the row at the same time. The
@@ -31,11 +31,11 @@ interface RangeTable {
      *
      * @throws IdUnavailableException if the tag's ids are used up or its row is invalid
      */
-    Optional<IdRange> take(Session session, String tag, long wanted) throws SQLException;
+    Optional<IdRange> take(SqlSession session, String tag, long wanted) throws SQLException;
 
     /** Takes back the unused end of a range, if no later range was allocated. Returns whether this was possible. */
-    boolean giveBack(Session session, String tag, IdRange tail) throws SQLException;
+    boolean giveBack(SqlSession session, String tag, IdRange tail) throws SQLException;
 
     /** Reads how far the ids of a tag are allocated; empty if the tag has no row. */
-    Optional<RangeCounter> counter(Session session, String tag) throws SQLException;
+    Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException;
 }

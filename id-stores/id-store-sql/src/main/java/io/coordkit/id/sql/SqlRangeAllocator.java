@@ -10,11 +10,11 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Login;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
@@ -65,14 +65,16 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     /** Slightly less than {@link RangeTable#LOCK_WAIT}, because databases do not measure it exactly. */
     private static final Duration MAX_LOCK_WAIT = Duration.ofMillis(2_500);
 
-    private static final Repeats WHILE_LOCKED = Repeats.afterFailures(MAX_LOCK_WAIT, Failure.LOCK_TIMEOUT::equals);
-    private static final Repeats AFTER_CONFLICT = Repeats.afterFailures(MAX_WAIT, Failure.CONFLICT::equals);
+    private static final SqlRetryPolicy WHILE_LOCKED =
+            SqlRetryPolicy.afterFailures(MAX_LOCK_WAIT, SqlFailureKind.LOCK_TIMEOUT::equals);
+    private static final SqlRetryPolicy AFTER_CONFLICT =
+            SqlRetryPolicy.afterFailures(MAX_WAIT, SqlFailureKind.CONFLICT::equals);
 
-    private final Lane database;
+    private final SqlExecutor database;
     private final RangeTable table;
     private volatile boolean closed;
 
-    SqlRangeAllocator(Lane database, RangeTable table) {
+    SqlRangeAllocator(SqlExecutor database, RangeTable table) {
         this.database = database;
         this.table = table;
     }
@@ -111,19 +113,19 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static RangeAllocator connect(String jdbcUrl, Properties properties, SqlRangeOptions options) {
-        return open(IdDatabase.at(jdbcUrl, Login.of(properties), Optional.empty(), IdDatabase.ANSWER), options);
+        return open(IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), IdDatabase.ANSWER), options);
     }
 
     static RangeAllocator open(IdDatabase database, SqlRangeOptions options) {
         boolean create = options.createTable();
         SqlClient.Start<? extends RangeTable> start = switch (options.table()) {
-            case ID_GENERATOR -> CounterTable.classic(new Numbering.Dense(options.step(), 1), create);
-            case LEAF_ALLOC -> CounterTable.leaf(new Numbering.Dense(options.step(), 0), create);
+            case ID_GENERATOR -> CounterTable.classic(new RangeNumbering.Dense(options.step(), 1), create);
+            case LEAF_ALLOC -> CounterTable.leaf(new RangeNumbering.Dense(options.step(), 0), create);
             case AUTO_INCREMENT -> TicketTables.start(options.step(), create);
         };
         SqlClient client = client(database, options.table());
         RangeTable table = database.start(client, start);
-        return new SqlRangeAllocator(database.lane(client, table.table()), table);
+        return new SqlRangeAllocator(database.executor(client, table.table()), table);
     }
 
     static SqlClient client(IdDatabase database, SqlRangeTable kind) {
@@ -158,7 +160,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     }
 
     private IdUnavailableException notAllocated(String tag, BackendUnreachableException e) {
-        String reason = switch (Failure.of(e)) {
+        String reason = switch (SqlFailureKind.of(e)) {
             case LOCK_TIMEOUT ->
                 "another transaction has locked its row in table "
                         + table.table().shown() + " for several seconds. End that transaction";
@@ -167,7 +169,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
                         ? "interrupted after another client allocated a range first"
                         : "no range could be allocated within " + MAX_WAIT + ", because each time another client"
                                 + " allocated one first. Set a greater step, which causes fewer conflicts";
-            default -> "the database did not allocate a range: " + Failure.reason(e);
+            default -> "the database did not allocate a range: " + SqlFailureKind.reason(e);
         };
         return new IdUnavailableException(tag, reason, e.getCause());
     }
@@ -179,14 +181,14 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
             return false;
         }
         try {
-            return database.call(Repeats.NEVER, session -> table.giveBack(session, tag, tail));
+            return database.call(SqlRetryPolicy.NEVER, session -> table.giveBack(session, tag, tail));
         } catch (BackendUnreachableException e) {
-            if (Failure.of(e).isContention()) {
+            if (SqlFailureKind.of(e).isContention()) {
                 return false; // another client is allocating the next range
             }
             throw new IdUnavailableException(
                     tag,
-                    "the database did not take back the unused end of a range: " + Failure.reason(e),
+                    "the database did not take back the unused end of a range: " + SqlFailureKind.reason(e),
                     e.getCause());
         }
     }
@@ -194,7 +196,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     /** For Coordkit's tools. Not for applications: this method may change in any release. */
     @Override
     public List<RangeCounter> counters(String tag) {
-        return database.call(Repeats.NEVER, session -> table.counter(session, tag)).stream()
+        return database.call(SqlRetryPolicy.NEVER, session -> table.counter(session, tag)).stream()
                 .toList();
     }
 

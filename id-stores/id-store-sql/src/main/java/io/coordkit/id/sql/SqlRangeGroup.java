@@ -9,8 +9,8 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.id.sql.Numbering.Shared;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.id.sql.RangeNumbering.Shared;
+import io.coordkit.jdbc.internal.DriverLogin;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -102,7 +102,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     /** As {@link #add(int, DataSource)}, but opens a new connection for each range. */
     public SqlRangeGroup add(int number, String jdbcUrl, Properties properties) {
-        return add(number, IdDatabase.at(jdbcUrl, Login.of(properties), Optional.empty(), IdDatabase.ANSWER));
+        return add(number, IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), IdDatabase.ANSWER));
     }
 
     synchronized SqlRangeGroup add(int number, IdDatabase database) {

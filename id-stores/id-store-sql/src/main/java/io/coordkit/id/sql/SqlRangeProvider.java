@@ -3,7 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.spi.RangeAllocatorProvider;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.jdbc.internal.DriverLogin;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
 
     @Override
     public RangeAllocator open(String uri, Settings settings) {
-        Login login = Login.of(settings, "", uri);
+        DriverLogin login = DriverLogin.of(settings, "", uri);
         Optional<String> schema = settings.text("schema");
         Optional<Integer> limit = settings.integer("databases");
         String[] urls = BETWEEN_URLS.split(uri, -1);

@@ -3,7 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.config.Settings;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.spi.WorkerLeaseProvider;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.jdbc.internal.DriverLogin;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -25,7 +25,7 @@ public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
 
     @Override
     public WorkerLeaseSource open(String uri, Settings settings) {
-        return SqlWorkerLeases.connect(uri, Login.of(settings, "worker-", uri), settings);
+        return SqlWorkerLeases.connect(uri, DriverLogin.of(settings, "worker-", uri), settings);
     }
 
     @Override

@@ -5,12 +5,12 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.sql.JdbcUrl;
 import java.time.Duration;
@@ -79,10 +79,10 @@ public final class SqlWorkerLeases {
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static WorkerLeaseSource connect(String jdbcUrl, Properties properties) {
-        return connect(jdbcUrl, Login.of(properties), Settings.NONE);
+        return connect(jdbcUrl, DriverLogin.of(properties), Settings.NONE);
     }
 
-    static WorkerLeaseSource connect(String jdbcUrl, Login login, Settings settings) {
+    static WorkerLeaseSource connect(String jdbcUrl, DriverLogin login, Settings settings) {
         return WorkerLeases.on(table(
                 IdDatabase.at(jdbcUrl, login, settings.text("worker-schema"), settings),
                 new UrlSource(jdbcUrl, login, RENEWAL_LIMIT, RENEWAL_LIMIT),
@@ -92,15 +92,15 @@ public final class SqlWorkerLeases {
     /** @param forRenewals the same database, perhaps with a shorter limit for opening a connection */
     static WorkerTable table(IdDatabase database, DataSource forRenewals, String name) {
         SqlClient client = new SqlClient(database.source(), name);
-        Table table = database.start(client, (session, tables) -> {
-            Tables.requireEmptyTexts(session);
+        QualifiedTable table = database.start(client, (session, tables) -> {
+            TableCatalog.requireEmptyTexts(session);
             return tables.ensure(session, TABLE, SqlWorkerLeases.class);
         });
-        Lane lane = database.lane(client, table);
-        Limits brief = Limits.unlessSet(RENEWAL_LIMIT);
-        Lane renewals = forRenewals == database.source()
-                ? lane.with(brief)
-                : new SqlClient(forRenewals, name).lane(Lane.Use.STATEMENTS, brief);
-        return new WorkerTable(lane, renewals, table);
+        SqlExecutor executor = database.executor(client, table);
+        StatementTimeouts brief = StatementTimeouts.unlessSet(RENEWAL_LIMIT);
+        SqlExecutor renewals = forRenewals == database.source()
+                ? executor.with(brief)
+                : new SqlClient(forRenewals, name).sqlExecutor(SqlExecutor.Use.STATEMENTS, brief);
+        return new WorkerTable(executor, renewals, table);
     }
 }

@@ -6,11 +6,11 @@ import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.EnumSet;
@@ -33,12 +33,12 @@ final class TicketTables implements RangeTable {
     private static final String HARM = "Ids could repeat or descend";
     static final String TAGS = "id_ticket_tag";
 
-    private final Tables tables;
-    private final Table tags;
+    private final TableCatalog tables;
+    private final QualifiedTable tags;
     private final int newStep;
     private final Map<String, Tickets> known = new ConcurrentHashMap<>();
 
-    private TicketTables(Tables tables, Table tags, int newStep) {
+    private TicketTables(TableCatalog tables, QualifiedTable tags, int newStep) {
         this.tables = tables;
         this.tags = tags;
         this.newStep = newStep;
@@ -47,7 +47,7 @@ final class TicketTables implements RangeTable {
     /** @param create whether to create the list of tags if it does not exist */
     static SqlClient.Start<TicketTables> start(int newStep, boolean create) {
         return (session, tables) -> {
-            Table tags = create
+            QualifiedTable tags = create
                     ? tables.ensure(session, TAGS, TicketTables.class)
                     : tables.check(session, TAGS, TicketTables.class);
             // A table with the same number in another schema belongs to another list of tags.
@@ -63,7 +63,7 @@ final class TicketTables implements RangeTable {
     /** The row of one tag. The number of its table and the size of its ranges never change. */
     private record Tag(int id, long step) {}
 
-    private record Tickets(Table table, long step) {}
+    private record Tickets(QualifiedTable table, long step) {}
 
     @Override
     public Set<RangeGuarantee> guarantees() {
@@ -71,12 +71,12 @@ final class TicketTables implements RangeTable {
     }
 
     @Override
-    public Table table() {
+    public QualifiedTable table() {
         return tags;
     }
 
     @Override
-    public Optional<IdRange> take(Session session, String tag, long wanted) throws SQLException {
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted) throws SQLException {
         Tickets tickets = known.get(tag);
         if (tickets == null) {
             tickets = open(session, tag);
@@ -85,7 +85,7 @@ final class TicketTables implements RangeTable {
         Optional<Long> drawn = draw(session, tickets.table);
         if (drawn.isEmpty()) {
             known.remove(tag);
-            Sequences.refuseAsBehind(session, tag, tickets.table, TICKET, HARM);
+            SequenceChecks.refuseAsBehind(session, tag, tickets.table, TICKET, HARM);
             return Optional.empty(); // another node of a cluster has drawn the same number
         }
         long ticket = drawn.get();
@@ -100,7 +100,7 @@ final class TicketTables implements RangeTable {
     }
 
     /** Empty if the number is not new. The database may have moved to another server since the table was checked. */
-    private static Optional<Long> draw(Session session, Table table) throws SQLException {
+    private static Optional<Long> draw(SqlSession session, QualifiedTable table) throws SQLException {
         try {
             return session.dialect().insertNumbered(session, table, TICKET);
         } catch (SQLException e) {
@@ -112,20 +112,20 @@ final class TicketTables implements RangeTable {
     }
 
     @Override
-    public boolean giveBack(Session session, String tag, IdRange tail) {
+    public boolean giveBack(SqlSession session, String tag, IdRange tail) {
         return false;
     }
 
     /** The next id is greater if the database skips numbers. */
     @Override
-    public Optional<RangeCounter> counter(Session session, String tag) throws SQLException {
+    public Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException {
         Tag row = find(session, tag).orElse(null);
         if (row == null) {
             return Optional.empty();
         }
-        Table table = tables.find(session, "id_ticket_" + row.id);
+        QualifiedTable table = tables.find(session, "id_ticket_" + row.id);
         try {
-            Sequences.require(session, tag, table, TICKET, HARM);
+            SequenceChecks.require(session, tag, table, TICKET, HARM);
         } catch (IdUnavailableException e) {
             return Optional.of(RangeCounter.failed("table " + table.shown(), e));
         }
@@ -136,7 +136,7 @@ final class TicketTables implements RangeTable {
                 new RangeCounter("table " + table.shown(), used * row.step + 1, (all - used) * row.step, row.step));
     }
 
-    private Tickets open(Session session, String tag) throws SQLException {
+    private Tickets open(SqlSession session, String tag) throws SQLException {
         Optional<Tag> row = find(session, tag);
         if (row.isEmpty()) {
             String insert = "INSERT INTO " + tags + " (tag, step) VALUES (?, ?)";
@@ -150,30 +150,30 @@ final class TicketTables implements RangeTable {
             row = find(session, tag);
         }
         if (row.isEmpty()) {
-            Sequences.refuseNewTag(session, tag, tags);
+            SequenceChecks.refuseNewTag(session, tag, tags);
         }
         Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
         try {
             String definition = session.dialect().numberedRows(TICKET);
-            Table table = tables.create(session, "id_ticket_" + found.id, definition);
-            Sequences.require(session, tag, table, TICKET, HARM);
+            QualifiedTable table = tables.create(session, "id_ticket_" + found.id, definition);
+            SequenceChecks.require(session, tag, table, TICKET, HARM);
             return new Tickets(table, found.step);
         } catch (ConfigurationException e) {
-            if (Failure.of(e) == Failure.READ_ONLY) {
-                throw Failure.cause(e).orElseThrow(); // the call can run again on another connection
+            if (SqlFailureKind.of(e) == SqlFailureKind.READ_ONLY) {
+                throw SqlFailureKind.cause(e).orElseThrow(); // the call can run again on another connection
             }
             throw new IdUnavailableException(Kind.NOT_CONFIGURED, tag, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private Optional<Tag> find(Session session, String tag) throws SQLException {
+    private Optional<Tag> find(SqlSession session, String tag) throws SQLException {
         return session.first(
                 row -> new Tag(row.getInt(1), row.getLong(2)), "SELECT id, step FROM " + tags + " WHERE tag = ?", tag);
     }
 
-    private static void deleteOlder(Session session, Tickets tickets, long newest) throws SQLException {
+    private static void deleteOlder(SqlSession session, Tickets tickets, long newest) throws SQLException {
         try {
             session.update("DELETE FROM " + tickets.table + " WHERE ticket < ?", newest);
         } catch (SQLException e) {

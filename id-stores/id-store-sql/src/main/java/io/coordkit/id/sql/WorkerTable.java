@@ -5,11 +5,11 @@ import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerTable implements WorkerRecords {
     private static final WorkerGuarantees GUARANTEES = guaranteed();
-    private static final Repeats AFTER_CONFLICT =
-            Repeats.afterFailures(Duration.ofSeconds(1), Failure.CONFLICT::equals);
+    private static final SqlRetryPolicy AFTER_CONFLICT =
+            SqlRetryPolicy.afterFailures(Duration.ofSeconds(1), SqlFailureKind.CONFLICT::equals);
 
-    private final Lane database;
-    private final Lane renewals;
-    private final Table table;
+    private final SqlExecutor database;
+    private final SqlExecutor renewals;
+    private final QualifiedTable table;
 
     /** @param renewals used for the leases of running generators. Its timeouts are much shorter than a window */
-    WorkerTable(Lane database, Lane renewals, Table table) {
+    WorkerTable(SqlExecutor database, SqlExecutor renewals, QualifiedTable table) {
         this.database = database;
         this.renewals = renewals;
         this.table = table;

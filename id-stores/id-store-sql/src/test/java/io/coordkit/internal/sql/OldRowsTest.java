@@ -22,7 +22,7 @@ class OldRowsTest {
                 Connection others = DriverManager.getConnection(url)) {
             Statements other = Statements.on(others);
             other.execute("CREATE TABLE note (id INT PRIMARY KEY) SELECT seq AS id FROM seq_1_to_30");
-            Table table = Tables.of(other, Optional.empty()).find(other, "note");
+            QualifiedTable table = TableCatalog.of(other, Optional.empty()).find(other, "note");
             OldRows old = new OldRows(table, List.of("id"), "id > 0", List.of()).oldestFirst("id");
             Statements overtaken = new Statements(mine, other.dialect()) {
                 @Override

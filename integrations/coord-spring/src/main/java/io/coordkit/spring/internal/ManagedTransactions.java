@@ -1,8 +1,8 @@
 package io.coordkit.spring.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -123,7 +123,8 @@ public final class ManagedTransactions {
     }
 
     /** @param ofPart differs from the manager's data source by proxies at most */
-    void run(DataSource ofPart, Framework.Transaction transaction, OuterTransactions outer) throws SQLException {
+    void run(DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer)
+            throws SQLException {
         try (BoundResources bound = new BoundResources()) {
             bound.replace(source, null);
             if (isOnlyJdbc()) {
@@ -141,13 +142,14 @@ public final class ManagedTransactions {
     }
 
     /** A rollback detaches the entities of a request. A repeat would then commit without the work's changes to them. */
-    private void onOwnConnection(DataSource ofPart, Framework.Transaction transaction, OuterTransactions outer)
+    private void onOwnConnection(
+            DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer)
             throws SQLException {
         boolean hasEntities = hasHibernate && keys().anyMatch(HibernateSessions::hasEntitiesInView);
         try {
             transaction.onFrameworkConnection(() -> execute(ofPart, transaction, outer, false));
         } catch (SQLException | RuntimeException e) {
-            if (hasEntities && Failure.of(e) == Failure.CONFLICT) {
+            if (hasEntities && SqlFailureKind.of(e) == SqlFailureKind.CONFLICT) {
                 throw new SQLTransactionRollbackException(
                         "Another transaction was in the way. The work is not repeated, because the rollback"
                                 + " has detached the entities of this request. Repeat the request, or set"
@@ -160,7 +162,7 @@ public final class ManagedTransactions {
     }
 
     private boolean execute(
-            DataSource ofPart, Framework.Transaction transaction, OuterTransactions outer, boolean isLent)
+            DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer, boolean isLent)
             throws SQLException {
         StepSynchronization step = new StepSynchronization(transaction);
         try (BoundResources duringWork = new BoundResources()) {
@@ -195,7 +197,7 @@ public final class ManagedTransactions {
 
     /** An {@link SQLException} speaks for itself. Spring would also take a commit in the middle for a conflict. */
     private static boolean isConflictWithoutSql(Throwable failure) {
-        return Failure.cause(failure).isEmpty()
+        return SqlFailureKind.cause(failure).isEmpty()
                 && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .anyMatch(cause -> cause instanceof ConcurrencyFailureException
                                 || cause.getClass().getName().equals(OPTIMISTIC));

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import java.sql.Connection;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -66,7 +66,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
         if (TransactionSynchronizationManager.getResource(DataSourceKeys.of(source)) instanceof ConnectionHolder holder
                 && TransactionSynchronizationManager.hasResource(new Ended(holder))
                 && holds(holder, connection)) {
-            throw new IllegalStateException(Framework.ENDED);
+            throw new IllegalStateException(ApplicationFramework.ENDED);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ final class OuterTransactions implements AutoCloseable {
             DataSource source,
             Optional<ManagedTransactions> manager,
             boolean isOfStarter,
-            Framework.Transaction transaction)
+            ApplicationFramework.Transaction transaction)
             throws SQLException {
         OuterTransactions outer = new OuterTransactions(isOfStarter);
         outer.refuseNesting();

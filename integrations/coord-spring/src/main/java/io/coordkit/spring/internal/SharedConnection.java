@@ -1,8 +1,8 @@
 package io.coordkit.spring.internal;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -33,7 +33,8 @@ final class SharedConnection extends ConnectionHolder {
     }
 
     /** Runs a transaction on a data source that has no manager. */
-    static void run(DataSource source, Framework.Transaction transaction, OuterTransactions outer) throws SQLException {
+    static void run(DataSource source, ApplicationFramework.Transaction transaction, OuterTransactions outer)
+            throws SQLException {
         transaction.onLentConnection(lent -> {
             try (BoundResources bound = new BoundResources()) {
                 bound.replace(DataSourceKeys.of(source), new SharedConnection(lent));
@@ -49,7 +50,7 @@ final class SharedConnection extends ConnectionHolder {
 
     /** With one database behind two pools, the application's writes only seem to be a part of the transaction. */
     private static void refuseSecondPool(
-            ManagedTransactions manager, Framework.Transaction transaction, BoundResources bound) {
+            ManagedTransactions manager, ApplicationFramework.Transaction transaction, BoundResources bound) {
         manager.keys()
                 .filter(key ->
                         !TransactionSynchronizationManager.getResourceMap().containsKey(key))
@@ -63,12 +64,12 @@ final class SharedConnection extends ConnectionHolder {
                 }));
     }
 
-    private static boolean isSameDatabase(Framework.Transaction transaction, DataSource other) {
+    private static boolean isSameDatabase(ApplicationFramework.Transaction transaction, DataSource other) {
         try {
             return transaction.sharesDatabaseWith(other);
         } catch (SQLException e) {
             throw new BackendUnreachableException(
-                    "The application's database does not answer: " + Failure.reason(e), e);
+                    "The application's database does not answer: " + SqlFailureKind.reason(e), e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
@@ -20,7 +20,7 @@ final class SpareAttempt {
     private SpareAttempt() {}
 
     /** Returns true if the transaction has committed, and false if the manager must run it. */
-    static boolean commits(ManagedTransactions manager, DataSource ofPart, Framework.Transaction transaction)
+    static boolean commits(ManagedTransactions manager, DataSource ofPart, ApplicationFramework.Transaction transaction)
             throws SQLException {
         List<Object> sessionKeys =
                 manager.keys().filter(key -> !key.equals(manager.source())).toList();
@@ -52,7 +52,7 @@ final class SpareAttempt {
         }
     }
 
-    private void work(Framework.Transaction transaction) throws SQLException {
+    private void work(ApplicationFramework.Transaction transaction) throws SQLException {
         TransactionSynchronizationManager.initSynchronization();
         TransactionSynchronizationManager.setActualTransactionActive(true);
         TransactionSynchronizationManager.registerSynchronization(

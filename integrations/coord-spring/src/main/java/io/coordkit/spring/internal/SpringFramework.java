@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import javax.sql.DataSource;
  * Spring, as the runner of the application's code sees it. Every part loads this class, also if Spring or
  * {@code spring-jdbc} is absent. So it leaves their types to other classes. Thread-safe.
  */
-public class SpringFramework implements Framework {
+public class SpringFramework implements ApplicationFramework {
     private final boolean hasContext = isPresent("org.springframework.scheduling.annotation.Async");
     private final boolean hasJdbc = hasContext && isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
 
@@ -46,7 +46,7 @@ public class SpringFramework implements Framework {
         if (hasJdbc) {
             OuterTransactions.runApart(source, managerOf(source), isOfStarter(), transaction);
         } else {
-            Framework.super.run(source, transaction);
+            ApplicationFramework.super.run(source, transaction);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
@@ -14,11 +14,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * callbacks throw no {@code TransactionException}, because Spring does not roll back after those. Not thread-safe.
  */
 final class StepSynchronization {
-    private final Framework.Transaction transaction;
+    private final ApplicationFramework.Transaction transaction;
     private boolean hasWorked;
     private @Nullable Exception failure;
 
-    StepSynchronization(Framework.Transaction transaction) {
+    StepSynchronization(ApplicationFramework.Transaction transaction) {
         this.transaction = transaction;
     }
 

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -26,7 +26,7 @@ final class TransactionBoundary implements TransactionSynchronization {
     /** From this class up to the method of the manager that has decided to suspend. */
     private static final int FRAMES = 6;
 
-    private final Framework.Transaction transaction;
+    private final ApplicationFramework.Transaction transaction;
     private final Connection connection;
     private final BoundResources duringWork;
     private final boolean hasOtherManagers;
@@ -38,7 +38,7 @@ final class TransactionBoundary implements TransactionSynchronization {
 
     /** @param duringWork is closed before the listeners of the ended transaction run */
     TransactionBoundary(
-            Framework.Transaction transaction,
+            ApplicationFramework.Transaction transaction,
             Connection connection,
             BoundResources duringWork,
             boolean hasOtherManagers,

@@ -1,12 +1,12 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.console.internal.Result.Kind;
-import io.coordkit.internal.Secrets;
+import io.coordkit.console.internal.ActionResult.Kind;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Tcc;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.BranchAdmins;
-import io.coordkit.txn.internal.Cause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -77,23 +77,23 @@ public final class BranchSection implements Section {
     @Override
     public List<Action> actions() {
         return List.of(
-                Settling.stop(),
+                SettleActions.stop(),
                 new Action(
                         RETRY, "Retry", "Repeats the same call. If you have changed data, settle it instead.", false),
-                Settling.tookEffect("A confirm or a cancel ends the branch. After a try, the log decides."),
-                Settling.noEffect("A confirm or a cancel is sent anew. A try ends the branch as cancelled."));
+                SettleActions.tookEffect("A confirm or a cancel ends the branch. After a try, the log decides."),
+                SettleActions.noEffect("A confirm or a cancel is sent anew. A try ends the branch as cancelled."));
     }
 
     /** A position is the number of an admin, a space, and the last id of that admin. */
     @Override
-    public Page list(Query query) {
+    public SectionPage list(SectionQuery query) {
         boolean onlyAttention = !query.choice("state", STATES).isEmpty();
         String[] position = (query.after().isEmpty() ? "0 " : query.after()).split(" ", 2);
         if (position.length < 2 || !position[0].matches("\\d{1,4}")) {
             throw new IllegalArgumentException("after must come from the previous page");
         }
         List<BranchAdmin> admins = admins();
-        List<Row> rows = new ArrayList<>();
+        List<SectionRow> rows = new ArrayList<>();
         String after = position[1];
         for (int i = Integer.parseInt(position[0]); i < admins.size(); i++) {
             int room = query.limit() - rows.size();
@@ -106,19 +106,20 @@ public final class BranchSection implements Section {
                             .orElse(true))
                     .forEach(branch -> rows.add(BranchViews.row(branch)));
             if (page.size() == room) {
-                return new Page(rows, i + " " + page.get(room - 1).id());
+                return new SectionPage(rows, i + " " + page.get(room - 1).id());
             }
             after = "";
         }
-        return new Page(rows, "");
+        return new SectionPage(rows, "");
     }
 
     @Override
-    public Trouble trouble() {
-        List<Cause> causes = admins().stream()
-                .flatMap(admin -> ((Cause.Source) admin).causes().stream()) // only Coordkit creates these admins
+    public AttentionSummary attention() {
+        List<AttentionCause> causes = admins().stream()
+                .flatMap(admin ->
+                        ((AttentionCause.Source) admin).causes().stream()) // only Coordkit creates these admins
                 .toList();
-        return Trouble.of(causes, cause -> Trouble.filters(cause, "participant"));
+        return AttentionSummary.of(causes, cause -> AttentionSummary.filters(cause, "participant"));
     }
 
     /** If a gid has run twice, two databases may have a branch with this id. One that needs attention comes first. */
@@ -130,54 +131,55 @@ public final class BranchSection implements Section {
     }
 
     @Override
-    public Optional<Detail> show(String id) {
+    public Optional<ItemDetail> show(String id) {
         return find(id).stream().findFirst().map(found -> BranchViews.detail(found.branch()));
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         String id = order.key();
-        String name = "Branch '" + Secrets.hide(id) + "' ";
+        String name = "Branch '" + SecretMasking.hide(id) + "' ";
         String show = TxnCommands.branch(isOutside, "show", id);
         List<Found> stored = find(id);
         if (stored.isEmpty()) {
-            return new Result(Kind.NOT_FOUND, name + "is not stored in this database");
+            return new ActionResult(Kind.NOT_FOUND, name + "is not stored in this database");
         }
         List<Found> seen = stored.stream()
                 .filter(found -> order.seen().isEmpty()
                         || order.seen().equals(found.branch().revision()))
                 .toList();
         if (seen.stream().map(found -> found.branch().participant()).distinct().count() > 1) {
-            return new Result(Kind.REFUSED, name + "is in several databases. Choose one with --uri for: " + show);
+            return new ActionResult(Kind.REFUSED, name + "is in several databases. Choose one with --uri for: " + show);
         }
         try {
             if (seen.isEmpty() || !carryOut(order, seen.get(0))) {
-                return new Result(Kind.CHANGED, name + "has changed meanwhile, and was left as it is. See: " + show);
+                return new ActionResult(
+                        Kind.CHANGED, name + "has changed meanwhile, and was left as it is. See: " + show);
             }
         } catch (IllegalStateException e) {
-            return new Result(Kind.REFUSED, String.valueOf(e.getMessage()));
+            return new ActionResult(Kind.REFUSED, String.valueOf(e.getMessage()));
         }
-        if (order.action().equals(Settling.STOP)) {
-            return new Result(Kind.DONE, name + "is stopped. For the next steps, run: " + show);
+        if (order.action().equals(SettleActions.STOP)) {
+            return new ActionResult(Kind.DONE, name + "is stopped. For the next steps, run: " + show);
         }
-        return new Result(
+        return new ActionResult(
                 Kind.DONE,
                 name + (order.action().equals(RETRY) ? "is retried" : "is settled")
                         + ". If its transaction needs attention, run with the coordinator's settings: "
                         + TxnCommands.retry(seen.get(0).branch().gid()));
     }
 
-    private static boolean carryOut(Order order, Found found) {
+    private static boolean carryOut(ActionRequest order, Found found) {
         BranchAdmin admin = found.admin();
         String id = order.key();
         String revision = found.branch().revision();
         String who = order.storedOperator();
         String why = order.storedReason();
         return switch (order.action()) {
-            case Settling.STOP -> admin.stop(id, revision, who, why);
+            case SettleActions.STOP -> admin.stop(id, revision, who, why);
             case RETRY -> admin.retry(id, revision, who, why);
-            case Settling.NO_EFFECT -> admin.settle(id, revision, false, who, why);
-            case Settling.TOOK_EFFECT ->
+            case SettleActions.NO_EFFECT -> admin.settle(id, revision, false, who, why);
+            case SettleActions.TOOK_EFFECT ->
                 order.result()
                         .map(result -> admin.settle(id, revision, result.toByteArray(), who, why))
                         .orElseGet(() -> admin.settle(id, revision, true, who, why));

@@ -12,22 +12,22 @@ final class BranchViews {
 
     private BranchViews() {}
 
-    static Row row(BranchDetails branch) {
-        Cells cells = new Cells()
+    static SectionRow row(BranchDetails branch) {
+        RowCells cells = new RowCells()
                 .put("id", branch.id())
                 .put("participant", branch.participant())
                 .put("state", branch.state())
                 .putIfPresent("call", branch.call().map(call -> call.name().toLowerCase(Locale.ROOT)))
                 .put("deadline", branch.deadline());
         List<String> actions = Stream.of(
-                        Map.entry(Settling.STOP, branch.canStop()),
+                        Map.entry(SettleActions.STOP, branch.canStop()),
                         Map.entry(BranchSection.RETRY, branch.canRetry()),
-                        Map.entry(Settling.TOOK_EFFECT, branch.canSettle(true)),
-                        Map.entry(Settling.NO_EFFECT, branch.canSettle(false)))
+                        Map.entry(SettleActions.TOOK_EFFECT, branch.canSettle(true)),
+                        Map.entry(SettleActions.NO_EFFECT, branch.canSettle(false)))
                 .filter(Map.Entry::getValue)
                 .map(Map.Entry::getKey)
                 .toList();
-        return new Row(
+        return new SectionRow(
                 branch.id(),
                 branch.revision(),
                 cells.toMap(),
@@ -37,18 +37,18 @@ final class BranchViews {
                 branch.takesResult());
     }
 
-    static Detail detail(BranchDetails branch) {
-        Cells facts = new Cells().put("last error", branch.lastError());
+    static ItemDetail detail(BranchDetails branch) {
+        RowCells facts = new RowCells().put("last error", branch.lastError());
         branch.keys().forEach((name, key) -> facts.put("key of " + name, key));
         facts.put("revision", branch.revision());
-        return new Detail(
+        return new ItemDetail(
                 row(branch),
                 facts.toMap(),
                 List.of(lines("history", "event", branch.history()), lines("what to do", "advice", branch.advice())));
     }
 
-    private static Detail.Part lines(String name, String column, List<String> lines) {
-        return new Detail.Part(
+    private static ItemDetail.Part lines(String name, String column, List<String> lines) {
+        return new ItemDetail.Part(
                 name,
                 List.of(column),
                 lines.stream().map(line -> Map.<String, Object>of(column, line)).toList());

@@ -37,7 +37,7 @@ record HeldLock(LockKind kind, List<LockStatus> holders) {
         return holders.get(0).holder() + (others == 0 ? "" : " and " + others + " more");
     }
 
-    Row row(Instant now) {
+    SectionRow row(Instant now) {
         LockStatus first = holders.get(0);
         Map<String, Object> cells = cells(first, now);
         cells.putAll(Map.of("name", first.name(), "kind", kind.label(), "waiters", first.waiters()));
@@ -45,7 +45,7 @@ record HeldLock(LockKind kind, List<LockStatus> holders) {
         left().ifPresent(left -> cells.put("left", left));
         List<String> actions =
                 isRevoked() ? List.of(LockSection.RELEASE_NOW) : List.of(LockSection.RELEASE, LockSection.RELEASE_NOW);
-        return new Row(
+        return new SectionRow(
                 kind.key(first.name()),
                 token(),
                 cells,
@@ -54,14 +54,14 @@ record HeldLock(LockKind kind, List<LockStatus> holders) {
                 first.since().orElse(null));
     }
 
-    Detail detail(Instant now) {
+    ItemDetail detail(Instant now) {
         Map<String, Object> facts = new LinkedHashMap<>();
         holders.get(0).since().ifPresent(since -> facts.put("since", since.truncatedTo(ChronoUnit.MILLIS)));
-        Detail.Part readers = new Detail.Part(
+        ItemDetail.Part readers = new ItemDetail.Part(
                 "readers",
                 List.of("holder", "age", "token", "left", "state"),
                 holders.stream().map(holder -> cells(holder, now)).toList());
-        return new Detail(row(now), facts, kind == LockKind.READ ? List.of(readers) : List.of());
+        return new ItemDetail(row(now), facts, kind == LockKind.READ ? List.of(readers) : List.of());
     }
 
     private Map<String, Object> cells(LockStatus holder, Instant now) {

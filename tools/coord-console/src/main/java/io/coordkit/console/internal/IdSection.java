@@ -14,7 +14,8 @@ import java.util.function.Function;
  *
  * @param rows returns the rows of one tag. Their keys are the tag, or begin with the tag and a slash
  */
-record IdSection(String name, String title, List<String> columns, List<IdView> views, Function<IdView, List<Row>> rows)
+record IdSection(
+        String name, String title, List<String> columns, List<IdView> views, Function<IdView, List<SectionRow>> rows)
         implements Section {
 
     @Override
@@ -29,7 +30,7 @@ record IdSection(String name, String title, List<String> columns, List<IdView> v
     }
 
     @Override
-    public Page list(Query query) {
+    public SectionPage list(SectionQuery query) {
         if (!query.after().matches("[0-9]{0,9}")) {
             throw LockPages.unknownCursor(query.after());
         }
@@ -37,33 +38,33 @@ record IdSection(String name, String title, List<String> columns, List<IdView> v
                 .filter(view -> query.filter("tag").map(view.tag()::equals).orElse(true))
                 .toList();
         int next = query.after().isEmpty() ? 0 : Integer.parseInt(query.after());
-        List<Row> found = new ArrayList<>();
+        List<SectionRow> found = new ArrayList<>();
         while (next < chosen.size() && found.size() < query.limit()) {
             found.addAll(rows.apply(chosen.get(next++)));
         }
-        return new Page(found, next < chosen.size() ? Integer.toString(next) : "");
+        return new SectionPage(found, next < chosen.size() ? Integer.toString(next) : "");
     }
 
     @Override
-    public Trouble trouble() {
-        return Trouble.ofRows(
+    public AttentionSummary attention() {
+        return AttentionSummary.ofRows(
                 views.stream().flatMap(view -> rows.apply(view).stream()),
-                row -> "Tag '" + row.cells().get("tag") + "': " + row.trouble(),
+                row -> "Tag '" + row.cells().get("tag") + "': " + row.attention(),
                 row -> "");
     }
 
     @Override
-    public Optional<Detail> show(String key) {
+    public Optional<ItemDetail> show(String key) {
         return views.stream()
                 .filter(view -> key.equals(view.tag()) || key.startsWith(view.tag() + "/"))
                 .flatMap(view -> rows.apply(view).stream())
                 .filter(row -> row.key().equals(key))
                 .findFirst()
-                .map(row -> new Detail(row, Map.of(), List.of()));
+                .map(row -> new ItemDetail(row, Map.of(), List.of()));
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         throw new IllegalArgumentException(title + " have no action '" + order.action() + "'");
     }
 }

@@ -3,7 +3,7 @@ package io.coordkit.console.internal;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -38,7 +38,7 @@ public final class IdSections {
         return new IdSection("ids", "Ids", columns, views, view -> List.of(generator(view)));
     }
 
-    private static Row generator(IdView view) {
+    private static SectionRow generator(IdView view) {
         Map<String, Object> cells = new HashMap<>(Map.of("tag", view.tag(), "type", view.type()));
         view.worker().ifPresent(worker -> cells.put("worker", worker));
         view.fetched().ifPresent(fetched -> {
@@ -53,8 +53,8 @@ public final class IdSections {
                 .truncatedTo(ChronoUnit.SECONDS);
         cells.putAll(Map.of("layout", layout.bits(), "expires", layout.usedUpAt()));
         cells.put("left", left.isNegative() ? Duration.ZERO : left);
-        String trouble = "Its layout has no ids after " + layout.usedUpAt() + ". Plan a new layout";
-        return row(view.tag(), cells, left.compareTo(NOTICE) < 0 ? trouble : "");
+        String attention = "Its layout has no ids after " + layout.usedUpAt() + ". Plan a new layout";
+        return row(view.tag(), cells, left.compareTo(NOTICE) < 0 ? attention : "");
     }
 
     /** One row for each worker number that was ever leased from a store. */
@@ -71,7 +71,7 @@ public final class IdSections {
                         .toList());
     }
 
-    private static Row worker(String tag, WorkerRecords.Entry entry) {
+    private static SectionRow worker(String tag, WorkerRecords.Entry entry) {
         String holder = entry.record().owner();
         String state = entry.taken() ? "held" : holder.isEmpty() ? "released" : "expired";
         Map<String, Object> cells = new HashMap<>(
@@ -88,16 +88,17 @@ public final class IdSections {
         return new IdSection("ranges", "Ranges", columns, ofType(views, IdView.SEGMENT), IdSections::counters);
     }
 
-    private static List<Row> counters(IdView view) {
-        List<Row> rows = new ArrayList<>();
+    private static List<SectionRow> counters(IdView view) {
+        List<SectionRow> rows = new ArrayList<>();
         for (RangeCounter counter : view.counters()) {
             Map<String, Object> cells = new HashMap<>(Map.of("tag", view.tag(), "store", counter.store()));
-            String trouble = Secrets.hide(counter.trouble());
-            if (trouble.isEmpty()) {
+            String attention = SecretMasking.hide(counter.problem());
+            if (attention.isEmpty()) {
                 cells.putAll(Map.of("next", counter.next(), "left", counter.left(), "step", counter.step()));
-                trouble = counter.left() < counter.next() / USED_PER_LEFT ? "Less than a tenth of its ids is left" : "";
+                attention =
+                        counter.left() < counter.next() / USED_PER_LEFT ? "Less than a tenth of its ids is left" : "";
             }
-            rows.add(row(view.tag() + "/" + counter.store(), cells, trouble));
+            rows.add(row(view.tag() + "/" + counter.store(), cells, attention));
         }
         return rows;
     }
@@ -106,7 +107,7 @@ public final class IdSections {
         return views.stream().filter(view -> view.type().equals(type)).toList();
     }
 
-    private static Row row(String key, Map<String, Object> cells, String trouble) {
-        return new Row(key, "", cells, List.of(), trouble, null);
+    private static SectionRow row(String key, Map<String, Object> cells, String attention) {
+        return new SectionRow(key, "", cells, List.of(), attention, null);
     }
 }

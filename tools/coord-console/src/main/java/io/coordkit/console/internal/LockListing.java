@@ -33,7 +33,8 @@ final class LockListing {
 
     private LockListing() {}
 
-    static Page page(Map<LockKind, LockAdmin> admins, Query query, InstantSource clock) throws InterruptedException {
+    static SectionPage page(Map<LockKind, LockAdmin> admins, SectionQuery query, InstantSource clock)
+            throws InterruptedException {
         Optional<LockKind> only = query.filter("kind").map(LockKind::of);
         List<LockKind> kinds = admins.keySet().stream()
                 .filter(kind -> only.orElse(kind) == kind)
@@ -48,7 +49,7 @@ final class LockListing {
             }
             after = new String(Base64.getUrlDecoder().decode(parts[1]), UTF_8);
         }
-        List<Row> rows = new ArrayList<>();
+        List<SectionRow> rows = new ArrayList<>();
         int step = query.after().isEmpty() ? Math.min(FIRST_STEP, query.limit()) : query.limit();
         long began = System.nanoTime();
         while (index < kinds.size()) {
@@ -64,11 +65,11 @@ final class LockListing {
             }
             // Redis compares this many keys with the prefix, and most of its keys may be no locks.
             step = page.holders().isEmpty() && !after.isEmpty()
-                    ? Math.min(Query.MOST_ROWS, step * 2)
+                    ? Math.min(SectionQuery.MOST_ROWS, step * 2)
                     : query.limit() - rows.size();
         }
         String cursor = Base64.getUrlEncoder().withoutPadding().encodeToString(after.getBytes(UTF_8));
-        return new Page(rows, index < kinds.size() ? kinds.get(index).label() + "." + cursor : "");
+        return new SectionPage(rows, index < kinds.size() ? kinds.get(index).label() + "." + cursor : "");
     }
 
     private static Map<String, List<LockStatus>> byName(LockPage page) {

@@ -2,10 +2,10 @@ package io.coordkit.console.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Inspection;
+import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.OpenedLater;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.ReadOnlyOpening;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockStatus;
@@ -30,12 +30,12 @@ public final class LockSection implements Section, AutoCloseable {
 
     private final InstantSource clock = InstantSource.system();
     private final int number;
-    private final OpenedLater<Map<LockKind, LockAdmin>> admins;
+    private final LazyStoreConnection<Map<LockKind, LockAdmin>> admins;
     private final Runnable onClose;
 
     private LockSection(int number, Supplier<LockClient> client, Runnable onClose) {
         this.number = number;
-        this.admins = new OpenedLater<>(() -> LockKind.of(client.get().admin()), any -> {});
+        this.admins = new LazyStoreConnection<>(() -> LockKind.of(client.get().admin()), any -> {});
         this.onClose = onClose;
     }
 
@@ -50,7 +50,7 @@ public final class LockSection implements Section, AutoCloseable {
 
     /** Returns a section with its own connection, given the settings below {@code coordkit.locks}. */
     public static LockSection of(Settings settings) {
-        OpenedLater<LockClient> client = new OpenedLater<>(() -> open(settings), LockClient::close);
+        LazyStoreConnection<LockClient> client = new LazyStoreConnection<>(() -> open(settings), LockClient::close);
         return new LockSection(1, client, client::close);
     }
 
@@ -60,7 +60,7 @@ public final class LockSection implements Section, AutoCloseable {
             throw new ConfigurationException(settings.fullKey("uri") + " keeps the locks in the application's memory,"
                     + " where no other process sees them. Use the console inside the application");
         }
-        return Locks.open(uri, Inspection.mark(settings), CoordObserver.NONE);
+        return Locks.open(uri, ReadOnlyOpening.mark(settings), CoordObserver.NONE);
     }
 
     @Override
@@ -106,12 +106,12 @@ public final class LockSection implements Section, AutoCloseable {
     }
 
     @Override
-    public Page list(Query query) throws InterruptedException {
+    public SectionPage list(SectionQuery query) throws InterruptedException {
         return LockListing.page(admins.get(), query, clock);
     }
 
     @Override
-    public Optional<Detail> show(String key) throws InterruptedException {
+    public Optional<ItemDetail> show(String key) throws InterruptedException {
         return find(Key.parse(key)).map(lock -> lock.detail(clock.instant()));
     }
 
@@ -133,21 +133,21 @@ public final class LockSection implements Section, AutoCloseable {
     }
 
     @Override
-    public Result act(Order order) throws InterruptedException {
+    public ActionResult act(ActionRequest order) throws InterruptedException {
         boolean isImmediate = order.action().equals(RELEASE_NOW);
         if (!isImmediate && !order.action().equals(RELEASE)) {
             throw new IllegalArgumentException("Locks have no action '" + order.action() + "'");
         }
         String note = note(order);
         Key key = Key.parse(order.key());
-        String subject = "Lock '" + Secrets.hide(key.name()) + "' ";
+        String subject = "Lock '" + SecretMasking.hide(key.name()) + "' ";
         HeldLock lock = find(key).orElse(null);
         if (lock == null) {
-            return new Result(Result.Kind.NOT_FOUND, subject + "is not held");
+            return new ActionResult(ActionResult.Kind.NOT_FOUND, subject + "is not held");
         }
         if (!order.seen().isEmpty() && !order.seen().equals(lock.token())) {
-            return new Result(
-                    Result.Kind.CHANGED,
+            return new ActionResult(
+                    ActionResult.Kind.CHANGED,
                     subject + "was not released, because its token is now " + lock.token() + " and not " + order.seen()
                             + ". It is held by " + lock.who() + ". Look at the lock again");
         }
@@ -155,7 +155,8 @@ public final class LockSection implements Section, AutoCloseable {
                 .map(left -> "in " + (left.toSeconds() + 1) + " s at the latest")
                 .orElse("when the holder has noticed this, or its session has ended");
         if (!isImmediate && lock.isRevoked()) {
-            return new Result(Result.Kind.REFUSED, subject + "was already released by force. It is free " + whenFree);
+            return new ActionResult(
+                    ActionResult.Kind.REFUSED, subject + "was already released by force. It is free " + whenFree);
         }
         LockAdmin admin = Objects.requireNonNull(admins.get().get(key.kind()));
         long token = lock.holders().get(0).leastToken();
@@ -163,16 +164,17 @@ public final class LockSection implements Section, AutoCloseable {
                 ? admin.forceReleaseImmediately(key.name(), token, note)
                 : admin.forceRelease(key.name(), token, note);
         if (was.isEmpty()) {
-            return new Result(Result.Kind.CHANGED, subject + "has just been released by its holder. Look at it again");
+            return new ActionResult(
+                    ActionResult.Kind.CHANGED, subject + "has just been released by its holder. Look at it again");
         }
         String next = isImmediate
                 ? "It is free now, but the holder may continue to work until its next renewal"
                 : "It is free " + whenFree;
-        return new Result(Result.Kind.DONE, subject + "was taken from " + lock.who() + ". " + next);
+        return new ActionResult(ActionResult.Kind.DONE, subject + "was taken from " + lock.who() + ". " + next);
     }
 
     /** Returns the text for the log and the holder. */
-    private static String note(Order order) {
+    private static String note(ActionRequest order) {
         String who = LogText.line(order.operator()) + ": ";
         String why = LogText.line(order.reason().strip());
         if (why.isEmpty() || who.length() + why.length() > LONGEST_NOTE) {

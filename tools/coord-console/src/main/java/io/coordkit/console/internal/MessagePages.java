@@ -16,11 +16,11 @@ final class MessagePages {
     static final List<String> STATES = List.of("attention", "skipped");
 
     private final OutboxAdmin admin;
-    private final Query query;
+    private final SectionQuery query;
     private final String state;
     private final Duration age;
 
-    MessagePages(OutboxAdmin admin, Query query) {
+    MessagePages(OutboxAdmin admin, SectionQuery query) {
         this.admin = admin;
         this.query = query;
         this.state = query.choice("state", STATES);
@@ -32,7 +32,7 @@ final class MessagePages {
         Optional<Entry> found = admin.show(id).map(Entry.class::cast);
         String after = "";
         while (found.isEmpty()) {
-            List<Skipped> page = admin.skipped(after, Query.MOST_ROWS);
+            List<Skipped> page = admin.skipped(after, SectionQuery.MOST_ROWS);
             if (page.isEmpty()) {
                 break;
             }
@@ -45,7 +45,7 @@ final class MessagePages {
         return found;
     }
 
-    Page next() {
+    SectionPage next() {
         Optional<String> id = query.filter("id");
         if (id.isPresent()) {
             return page(find(admin, id.get()).stream().toList(), "");
@@ -92,8 +92,9 @@ final class MessagePages {
                 : admin.messages(destination, key.orElse(null), after, limit);
     }
 
-    private Page page(List<? extends Entry> read, String next) {
-        return new Page(read.stream().filter(this::fits).map(MessageViews::row).toList(), next);
+    private SectionPage page(List<? extends Entry> read, String next) {
+        return new SectionPage(
+                read.stream().filter(this::fits).map(MessageViews::row).toList(), next);
     }
 
     private boolean fits(Entry message) {

@@ -1,11 +1,11 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.console.internal.Result.Kind;
+import io.coordkit.console.internal.ActionResult.Kind;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.Comparator;
 import java.util.List;
@@ -79,30 +79,30 @@ public final class MessageSection implements Section {
     }
 
     @Override
-    public Page list(Query query) {
+    public SectionPage list(SectionQuery query) {
         return new MessagePages(admin.get(), query).next();
     }
 
     @Override
-    public Trouble trouble() {
-        if (!(admin.get() instanceof Cause.Source source)) {
-            return Trouble.byReading(
+    public AttentionSummary attention() {
+        if (!(admin.get() instanceof AttentionCause.Source source)) {
+            return AttentionSummary.byReading(
                     this::list, row -> "The delivery to '" + row.cells().get("destination") + "' has failed");
         }
-        return Trouble.of(
+        return AttentionSummary.of(
                 source.causes(),
-                cause -> cause.kind() == Cause.Kind.PROCESS
+                cause -> cause.kind() == AttentionCause.Kind.PROCESS
                         ? Map.of("destination", cause.subject())
-                        : Trouble.filters(cause, "destination"));
+                        : AttentionSummary.filters(cause, "destination"));
     }
 
     @Override
-    public Optional<Detail> show(String id) {
+    public Optional<ItemDetail> show(String id) {
         return MessagePages.find(admin.get(), id).map(MessageViews::detail);
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         if (!List.of(RETRY, SKIP).contains(order.action())) {
             throw new IllegalArgumentException("Messages have no action '" + order.action() + "'");
         }
@@ -138,14 +138,14 @@ public final class MessageSection implements Section {
         return result(Kind.DONE, id, "is retried. A running sender, or the next one that starts, delivers it again");
     }
 
-    private static Result changed(String id) {
+    private static ActionResult changed(String id) {
         return result(
                 Kind.CHANGED,
                 id,
                 "has changed meanwhile, and was left as it is. See: " + TxnCommands.message("show", id));
     }
 
-    private static Result result(Kind kind, String id, String text) {
-        return new Result(kind, "Message '" + Secrets.hide(id) + "' " + text);
+    private static ActionResult result(Kind kind, String id, String text) {
+        return new ActionResult(kind, "Message '" + SecretMasking.hide(id) + "' " + text);
     }
 }

@@ -1,6 +1,6 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.outbox.OutboxAdmin.Backlog;
 import io.coordkit.outbox.OutboxAdmin.Entry;
 import io.coordkit.outbox.OutboxAdmin.Skipped;
@@ -24,8 +24,8 @@ final class MessageViews {
                 Math.max(0, Duration.between(message.created(), Instant.now()).toMillis()));
     }
 
-    static Row row(Entry message) {
-        Cells cells = new Cells()
+    static SectionRow row(Entry message) {
+        RowCells cells = new RowCells()
                 .put("id", message.id())
                 .put("destination", message.destination())
                 .putIfPresent("key", message.key())
@@ -37,11 +37,17 @@ final class MessageViews {
                 : isBlocked(message)
                         ? List.of(MessageSection.RETRY, MessageSection.SKIP)
                         : List.of(MessageSection.SKIP);
-        String trouble = isBlocked(message)
-                ? "The delivery to '" + message.destination() + "' has failed: " + Secrets.hide(message.lastError())
+        String attention = isBlocked(message)
+                ? "The delivery to '" + message.destination() + "' has failed: "
+                        + SecretMasking.hide(message.lastError())
                 : "";
-        return new Row(
-                message.id(), Integer.toString(message.failures()), cells.toMap(), actions, trouble, message.created());
+        return new SectionRow(
+                message.id(),
+                Integer.toString(message.failures()),
+                cells.toMap(),
+                actions,
+                attention,
+                message.created());
     }
 
     private static boolean isBlocked(Entry message) {
@@ -55,27 +61,27 @@ final class MessageViews {
         return waiting.isBeingDelivered() ? "delivering" : isBlocked(message) ? "blocked" : "waiting";
     }
 
-    static Row row(Backlog backlog) {
-        Cells cells = new Cells()
+    static SectionRow row(Backlog backlog) {
+        RowCells cells = new RowCells()
                 .put("destination", backlog.destination())
                 .put("messages", backlog.messages())
                 .put("blocked", backlog.blocked())
                 .put("oldest", backlog.oldestAge());
-        String trouble = backlog.blocked() == 0 && backlog.oldestAge().compareTo(StoppedMessages.LONG_WAIT) > 0
+        String attention = backlog.blocked() == 0 && backlog.oldestAge().compareTo(StoppedMessages.LONG_WAIT) > 0
                 ? "Messages wait for more than " + StoppedMessages.LONG_WAIT.toMinutes()
                         + " minutes, and none has failed. Check that a process delivers to this destination, and keeps up"
                 : "";
-        return new Row(
+        return new SectionRow(
                 backlog.destination(),
                 "",
                 cells.toMap(),
                 List.of(),
-                trouble,
+                attention,
                 Instant.now().minus(backlog.oldestAge()));
     }
 
-    static Detail detail(Entry message) {
-        Cells facts = new Cells().put("created", message.created());
+    static ItemDetail detail(Entry message) {
+        RowCells facts = new RowCells().put("created", message.created());
         if (message instanceof Waiting waiting) {
             facts.put("payload bytes", waiting.size());
             if (!isStopped(waiting)) {
@@ -90,12 +96,12 @@ final class MessageViews {
                                         + " That sender or receiver has a warning in its log");
             }
         } else if (message instanceof Skipped skipped) {
-            facts.put("last error", Secrets.hide(skipped.lastError()))
+            facts.put("last error", SecretMasking.hide(skipped.lastError()))
                     .put("skipped", skipped.skipped())
                     .put("operator", skipped.who())
-                    .put("reason", Secrets.hide(skipped.why()));
+                    .put("reason", SecretMasking.hide(skipped.why()));
         }
-        return new Detail(row(message), facts.toMap(), List.of());
+        return new ItemDetail(row(message), facts.toMap(), List.of());
     }
 
     private static boolean isStopped(Waiting message) {

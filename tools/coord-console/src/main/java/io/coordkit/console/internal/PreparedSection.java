@@ -2,8 +2,8 @@ package io.coordkit.console.internal;
 
 import io.coordkit.CoordException;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.internal.XaAccess.Prepared;
 import java.time.Duration;
@@ -25,13 +25,13 @@ public final class PreparedSection implements Section {
     /** Running coordinators end a branch within this time after its deadline or its decision. */
     private static final Duration OVERDUE = Duration.ofMinutes(1);
 
-    private final List<TxnDesk> desks;
+    private final List<TxnOperatorView> operatorViews;
 
     /** What the log says about a branch, and what follows from that. */
     private record Verdict(String log, String advice, boolean needsOperator) {}
 
-    public PreparedSection(List<TxnDesk> desks) {
-        this.desks = List.copyOf(desks);
+    public PreparedSection(List<TxnOperatorView> operatorViews) {
+        this.operatorViews = List.copyOf(operatorViews);
     }
 
     @Override
@@ -64,28 +64,29 @@ public final class PreparedSection implements Section {
      *
      * @param failed gets each database that does not answer, with its failure
      */
-    public List<Detail> branches(Consumer<Map.Entry<String, CoordException>> failed) {
-        List<Detail> all = new ArrayList<>();
-        for (TxnDesk desk : desks) {
-            XaAccess databases = desk.databases();
+    public List<ItemDetail> branches(Consumer<Map.Entry<String, CoordException>> failed) {
+        List<ItemDetail> all = new ArrayList<>();
+        for (TxnOperatorView operatorView : operatorViews) {
+            XaAccess databases = operatorView.databases();
             if (databases != null) {
                 XaAccess.Listing listing = databases.prepared();
                 listing.failures().entrySet().forEach(failed);
-                Instant now = desk.log().now();
-                listing.branches().forEach(branch -> all.add(detail(branch, verdict(desk, branch, now))));
+                Instant now = operatorView.log().now();
+                listing.branches().forEach(branch -> all.add(detail(branch, verdict(operatorView, branch, now))));
             }
         }
         all.sort(Comparator.comparing(detail -> position(detail.row())));
         return all;
     }
 
-    private List<Detail> all() {
-        List<Detail> all = new ArrayList<>();
-        List<Detail> branches = branches(failure -> {
+    private List<ItemDetail> all() {
+        List<ItemDetail> all = new ArrayList<>();
+        List<ItemDetail> branches = branches(failure -> {
             Map<String, Object> cells =
                     Map.of("gid", "(unknown)", "database", failure.getKey(), "what to do", "Restore the connection");
-            String trouble = String.valueOf(failure.getValue().getMessage());
-            all.add(new Detail(new Row(failure.getKey(), "", cells, List.of(), trouble, null), Map.of(), List.of()));
+            String attention = String.valueOf(failure.getValue().getMessage());
+            all.add(new ItemDetail(
+                    new SectionRow(failure.getKey(), "", cells, List.of(), attention, null), Map.of(), List.of()));
         });
         all.sort(Comparator.comparing(detail -> position(detail.row())));
         all.addAll(branches);
@@ -93,13 +94,13 @@ public final class PreparedSection implements Section {
     }
 
     /** A text whose order is that of the deadlines. */
-    private static String position(Row row) {
+    private static String position(SectionRow row) {
         String millis = Long.toString(Math.max(
                 0, Objects.requireNonNullElse(row.since(), Instant.EPOCH).toEpochMilli()));
         return "0".repeat(19 - millis.length()) + millis + " " + row.key();
     }
 
-    private static Verdict verdict(TxnDesk desk, Prepared branch, Instant now) {
+    private static Verdict verdict(TxnOperatorView operatorView, Prepared branch, Instant now) {
         boolean isOverdue = branch.deadline().plus(OVERDUE).isBefore(now);
         if (!branch.otherLog().isEmpty()) {
             return new Verdict(
@@ -109,7 +110,7 @@ public final class PreparedSection implements Section {
                             + " --abort to: " + TxnCommands.end(branch.gid(), "--log-lost"),
                     isOverdue);
         }
-        Optional<TxnEntry> found = desk.log().find(branch.gid());
+        Optional<TxnEntry> found = operatorView.log().find(branch.gid());
         if (found.isEmpty()) {
             return branch.deadline().isAfter(now)
                     ? new Verdict(
@@ -155,7 +156,7 @@ public final class PreparedSection implements Section {
         return start + ". The branch is then " + end;
     }
 
-    private static Detail detail(Prepared branch, Verdict verdict) {
+    private static ItemDetail detail(Prepared branch, Verdict verdict) {
         Map<String, Object> cells = new LinkedHashMap<>();
         cells.put("gid", branch.gid());
         cells.put("database", branch.database());
@@ -170,40 +171,41 @@ public final class PreparedSection implements Section {
         facts.put("coordinator", branch.coordinator());
         Optional.ofNullable(branch.age()).ifPresent(age -> facts.put("known for", age));
         String key = branch.gid() + " " + branch.database() + " " + branch.branch();
-        String trouble = verdict.needsOperator() ? "The branch keeps its locks, and no coordinator has ended it" : "";
-        return new Detail(new Row(key, verdict.log(), cells, List.of(), trouble, branch.deadline()), facts, List.of());
+        String attention = verdict.needsOperator() ? "The branch keeps its locks, and no coordinator has ended it" : "";
+        return new ItemDetail(
+                new SectionRow(key, verdict.log(), cells, List.of(), attention, branch.deadline()), facts, List.of());
     }
 
     @Override
-    public Page list(Query query) {
-        List<Row> rest = all().stream()
-                .map(Detail::row)
+    public SectionPage list(SectionQuery query) {
+        List<SectionRow> rest = all().stream()
+                .map(ItemDetail::row)
                 .filter(row -> position(row).compareTo(query.after()) > 0)
                 .toList();
         return rest.size() <= query.limit()
-                ? new Page(rest, "")
-                : new Page(rest.subList(0, query.limit()), position(rest.get(query.limit() - 1)));
+                ? new SectionPage(rest, "")
+                : new SectionPage(rest.subList(0, query.limit()), position(rest.get(query.limit() - 1)));
     }
 
     /** A database that does not answer has no verdict. */
     @Override
-    public Trouble trouble() {
-        return Trouble.ofRows(
-                all().stream().map(Detail::row),
+    public AttentionSummary attention() {
+        return AttentionSummary.ofRows(
+                all().stream().map(ItemDetail::row),
                 row -> "Database '" + row.cells().get("database") + "' "
                         + (row.seen().isEmpty() ? "cannot be read" : "keeps a branch prepared. Log: " + row.seen()),
                 row -> row.seen().isEmpty()
-                        ? row.trouble()
+                        ? row.attention()
                         : String.valueOf(row.cells().get("what to do")));
     }
 
     @Override
-    public Optional<Detail> show(String key) {
+    public Optional<ItemDetail> show(String key) {
         return all().stream().filter(detail -> detail.row().key().equals(key)).findFirst();
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         throw new IllegalArgumentException("Prepared branches have no action '" + order.action() + "'");
     }
 }

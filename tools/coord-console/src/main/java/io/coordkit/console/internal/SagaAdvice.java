@@ -79,9 +79,9 @@ final class SagaAdvice {
         boolean hasLateCall = false;
         for (SagaDetails.Change change : saga.changes()) {
             if (hasLateCall || change.action().equals(LATE_SUCCESS)) {
-                hasLateCall = !change.action().equals(Settling.NO_EFFECT);
+                hasLateCall = !change.action().equals(SettleActions.NO_EFFECT);
             } else if (!change.action().equals(SagaSection.CANCEL)) {
-                isStopped = change.action().equals(Settling.STOP);
+                isStopped = change.action().equals(SettleActions.STOP);
             }
         }
         return isStopped && saga.needsAttention();

@@ -1,12 +1,12 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.console.internal.Result.Kind;
-import io.coordkit.internal.Secrets;
+import io.coordkit.console.internal.ActionResult.Kind;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class SagaSection implements Section {
 
     /** The admin knows best why it refuses one of these. */
     private static final List<String> CHECKED_BY_ADMIN =
-            List.of(RETRY_CHECKED, Settling.STOP, Settling.TOOK_EFFECT, Settling.NO_EFFECT);
+            List.of(RETRY_CHECKED, SettleActions.STOP, SettleActions.TOOK_EFFECT, SettleActions.NO_EFFECT);
 
     private static final List<String> STATES = Stream.concat(
                     Stream.of("attention", "unfinished"),
@@ -79,10 +79,10 @@ public final class SagaSection implements Section {
     public List<Action> actions() {
         return List.of(
                 new Action(RETRY, "Retry", "A process repeats the current action or compensation.", true),
-                Settling.stop(),
+                SettleActions.stop(),
                 new Action(RESUME, "Resume", "Repeats the stopped call. If you have done its work, settle it.", false),
-                Settling.tookEffect("The saga continues after the call that its details name."),
-                Settling.noEffect(
+                SettleActions.tookEffect("The saga continues after the call that its details name."),
+                SettleActions.noEffect(
                         "If the saga still needs the call that its details name, it repeats it with a new key."
                                 + " After a late success, this only says that no surplus effect remains."),
                 new Action(CANCEL, "Cancel the saga", "Aborts the saga. A process then compensates its steps.", false),
@@ -94,17 +94,18 @@ public final class SagaSection implements Section {
     }
 
     @Override
-    public Page list(Query query) {
+    public SectionPage list(SectionQuery query) {
         SagaQuery wanted = wanted(query);
         Optional<String> id = query.filter("id");
         if (id.isPresent()) {
-            return new Page(rows(admin.get().show(id.get()).filter(saga -> fits(saga, wanted)).stream(), query), "");
+            return new SectionPage(
+                    rows(admin.get().show(id.get()).filter(saga -> fits(saga, wanted)).stream(), query), "");
         }
         SagaAdmin.Page page = admin.get().list(wanted);
-        return new Page(rows(page.sagas().stream(), query), page.next());
+        return new SectionPage(rows(page.sagas().stream(), query), page.next());
     }
 
-    private static SagaQuery wanted(Query query) {
+    private static SagaQuery wanted(SectionQuery query) {
         String state = query.choice("state", STATES);
         SagaQuery inState = switch (state) {
             case "" -> SagaQuery.all();
@@ -132,7 +133,7 @@ public final class SagaSection implements Section {
     }
 
     /** Among the sagas that need attention, the filter for a participant means those that wait for it. */
-    private static List<Row> rows(Stream<SagaDetails> sagas, Query query) {
+    private static List<SectionRow> rows(Stream<SagaDetails> sagas, SectionQuery query) {
         boolean onlyCurrent = query.choice("state", STATES).equals("attention");
         return sagas.filter(saga -> query.filter("participant")
                         .map(name -> saga.steps().stream()
@@ -145,24 +146,25 @@ public final class SagaSection implements Section {
     }
 
     @Override
-    public Trouble trouble() {
-        if (!(admin.get() instanceof Cause.Source source)) {
-            return Trouble.byReading(this::list, row -> "Saga '" + row.cells().get("name") + "' has stopped");
+    public AttentionSummary attention() {
+        if (!(admin.get() instanceof AttentionCause.Source source)) {
+            return AttentionSummary.byReading(
+                    this::list, row -> "Saga '" + row.cells().get("name") + "' has stopped");
         }
-        return Trouble.of(
+        return AttentionSummary.of(
                 source.causes(),
-                cause -> cause.kind() == Cause.Kind.PROCESS
+                cause -> cause.kind() == AttentionCause.Kind.PROCESS
                         ? Map.of("state", "unfinished", "name", cause.subject())
-                        : Trouble.filters(cause, "name"));
+                        : AttentionSummary.filters(cause, "name"));
     }
 
     @Override
-    public Optional<Detail> show(String id) {
+    public Optional<ItemDetail> show(String id) {
         return admin.get().show(id).map(SagaViews::detail);
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         String who = order.storedOperator();
         String why = order.storedReason();
         String id = order.key();
@@ -187,12 +189,12 @@ public final class SagaSection implements Section {
         }
         try {
             return switch (action) {
-                case Settling.STOP ->
+                case SettleActions.STOP ->
                     done(
                             sagas.stop(id, saga.revision(), who, why),
                             id,
                             "is stopped. To check and settle its call, see: " + TxnCommands.saga("show", id));
-                case Settling.TOOK_EFFECT, Settling.NO_EFFECT ->
+                case SettleActions.TOOK_EFFECT, SettleActions.NO_EFFECT ->
                     done(
                             settle(sagas, order),
                             id,
@@ -214,17 +216,17 @@ public final class SagaSection implements Section {
                             "is retried. A running process, or the next one that starts, continues it");
             };
         } catch (IllegalStateException e) { // also if the pivot has begun meanwhile, which keeps the revision
-            return new Result(Kind.REFUSED, String.valueOf(e.getMessage()));
+            return new ActionResult(Kind.REFUSED, String.valueOf(e.getMessage()));
         }
     }
 
     /** Uses only the revision that the operator saw, because a check says nothing about later calls. */
-    private static boolean settle(SagaAdmin sagas, Order order) {
+    private static boolean settle(SagaAdmin sagas, ActionRequest order) {
         String who = order.storedOperator();
         String why = order.storedReason();
         return order.result().isPresent()
                 ? sagas.settle(order.key(), order.seen(), order.result().get().toByteArray(), who, why)
-                : sagas.settle(order.key(), order.seen(), order.action().equals(Settling.TOOK_EFFECT), who, why);
+                : sagas.settle(order.key(), order.seen(), order.action().equals(SettleActions.TOOK_EFFECT), who, why);
     }
 
     private static String refusal(SagaDetails saga, String action) {
@@ -246,16 +248,16 @@ public final class SagaSection implements Section {
         };
     }
 
-    private static Result done(boolean isDone, String id, String text) {
+    private static ActionResult done(boolean isDone, String id, String text) {
         return isDone ? result(Kind.DONE, id, text) : changed(id);
     }
 
-    private static Result changed(String id) {
+    private static ActionResult changed(String id) {
         return result(
                 Kind.CHANGED, id, "has changed meanwhile, and was left as it is. See: " + TxnCommands.saga("show", id));
     }
 
-    private static Result result(Kind kind, String id, String text) {
-        return new Result(kind, "Saga '" + Secrets.hide(id) + "' " + text);
+    private static ActionResult result(Kind kind, String id, String text) {
+        return new ActionResult(kind, "Saga '" + SecretMasking.hide(id) + "' " + text);
     }
 }

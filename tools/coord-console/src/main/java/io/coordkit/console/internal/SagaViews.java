@@ -1,6 +1,6 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
@@ -29,14 +29,14 @@ final class SagaViews {
             return stored;
         }
         return switch (stored) {
-            case "running" -> new Reworded(stored, "stopped");
-            case "compensating" -> new Reworded(stored, "stopped while compensating");
+            case "running" -> new RewordedCell(stored, "stopped");
+            case "compensating" -> new RewordedCell(stored, "stopped while compensating");
             default -> stored;
         };
     }
 
-    static Row row(SagaDetails saga) {
-        Cells cells = new Cells()
+    static SectionRow row(SagaDetails saga) {
+        RowCells cells = new RowCells()
                 .put("id", saga.id())
                 .put("name", saga.name())
                 .put("version", saga.version())
@@ -44,8 +44,8 @@ final class SagaViews {
                 .putIfPresent("step", saga.step())
                 .put("age", saga.age())
                 .put("attempts", saga.attempts());
-        String error = saga.lastError().isEmpty() ? "The saga has stopped" : Secrets.hide(saga.lastError());
-        return new Row(
+        String error = saga.lastError().isEmpty() ? "The saga has stopped" : SecretMasking.hide(saga.lastError());
+        return new SectionRow(
                 saga.id(),
                 saga.revision(),
                 cells.toMap(),
@@ -55,34 +55,34 @@ final class SagaViews {
                 saga.stoppedCall().filter(call -> !call.isCompensation()).isPresent());
     }
 
-    static Row row(SagaAdmin.Version version) {
-        Cells cells = new Cells()
+    static SectionRow row(SagaAdmin.Version version) {
+        RowCells cells = new RowCells()
                 .put("name", version.name())
                 .put("version", version.version())
                 .put("open", version.open())
                 .put("needing attention", version.needingAttention())
                 .put("without process", version.withoutProcess());
-        String trouble = version.withoutProcess() == 0
+        String attention = version.withoutProcess() == 0
                 ? ""
                 : "No running process has registered version " + version.version()
                         + " with the steps of its open sagas. Start one that has";
-        return new Row(version.name() + " " + version.version(), "", cells.toMap(), List.of(), trouble, null);
+        return new SectionRow(version.name() + " " + version.version(), "", cells.toMap(), List.of(), attention, null);
     }
 
     static List<String> actions(SagaDetails saga) {
         List<String> actions = new ArrayList<>();
         if (saga.stoppedCall().filter(call -> call.canSettle(true)).isPresent()) {
-            actions.add(Settling.TOOK_EFFECT);
+            actions.add(SettleActions.TOOK_EFFECT);
         }
         if (saga.stoppedCall().filter(call -> call.canSettle(false)).isPresent()) {
-            actions.add(Settling.NO_EFFECT);
+            actions.add(SettleActions.NO_EFFECT);
         }
         if (!saga.state().isFinished()) {
             if (saga.isRetrySafe() && (saga.needsAttention() || saga.attempts() > 0)) {
                 actions.add(SagaAdvice.isStopped(saga) ? SagaSection.RESUME : SagaSection.RETRY);
             }
             if (!saga.needsAttention() || SagaAdvice.mayResume(saga)) {
-                actions.add(Settling.STOP);
+                actions.add(SettleActions.STOP);
             }
             if (saga.isCancellable()) {
                 actions.add(SagaSection.CANCEL);
@@ -92,39 +92,39 @@ final class SagaViews {
         return actions;
     }
 
-    static Detail detail(SagaDetails saga) {
-        Cells facts = new Cells()
+    static ItemDetail detail(SagaDetails saga) {
+        RowCells facts = new RowCells()
                 .put("started", saga.started())
                 .putIfPresent("deadline", saga.deadline())
                 .putIfPresent("finished", saga.finished())
                 .put("abort cause", saga.abortCause())
                 .put("business code", saga.businessCode())
-                .put("reason", Secrets.hide(saga.reason()))
-                .put("last error", saga.needsAttention() ? "" : Secrets.hide(saga.lastError()))
+                .put("reason", SecretMasking.hide(saga.reason()))
+                .put("last error", saga.needsAttention() ? "" : SecretMasking.hide(saga.lastError()))
                 .putIfPresent("stopped", saga.attentionSince())
                 .putIfPresent("next attempt", saga.nextAttempt())
                 .put("process", saga.owner())
                 .put("trace id", saga.traceId())
                 .put("revision", saga.revision());
         SagaAdvice.of(saga).forEach(facts::put);
-        return new Detail(
+        return new ItemDetail(
                 row(saga),
                 facts.toMap(),
                 List.of(
-                        new Detail.Part(
+                        new ItemDetail.Part(
                                 "steps",
                                 OF_STEPS,
                                 saga.steps().stream()
                                         .map(step -> step(saga, step))
                                         .toList()),
-                        new Detail.Part(
+                        new ItemDetail.Part(
                                 "changes",
                                 OF_CHANGES,
                                 saga.changes().stream().map(SagaViews::change).toList())));
     }
 
     private static Map<String, Object> step(SagaDetails saga, SagaDetails.Step step) {
-        return new Cells()
+        return new RowCells()
                 .put("step", step.name())
                 .put("state", state(saga, step.state()))
                 .put("kind", step.kind())
@@ -142,6 +142,6 @@ final class SagaViews {
                 "operator",
                 change.who(),
                 "reason",
-                Secrets.hide(change.why()));
+                SecretMasking.hide(change.why()));
     }
 }

@@ -28,19 +28,19 @@ public interface Section {
     List<Action> actions();
 
     /** Returns one page. Its cost does not grow with the number of rows before it. */
-    Page list(Query query) throws InterruptedException;
+    SectionPage list(SectionQuery query) throws InterruptedException;
 
     /** Counts all that needs an operator. A section that has no such items still fails if its store is down. */
-    default Trouble trouble() throws InterruptedException {
-        list(new Query(Map.of(), "", 1));
-        return Trouble.NONE;
+    default AttentionSummary attention() throws InterruptedException {
+        list(new SectionQuery(Map.of(), "", 1));
+        return AttentionSummary.NONE;
     }
 
     /** Returns everything about one row; empty if there is no such row. */
-    Optional<Detail> show(String key) throws InterruptedException;
+    Optional<ItemDetail> show(String key) throws InterruptedException;
 
     /** Carries out an action on one row. */
-    Result act(Order order) throws InterruptedException;
+    ActionResult act(ActionRequest order) throws InterruptedException;
 
     /**
      * A condition on rows.
@@ -59,7 +59,7 @@ public interface Section {
      *
      * @param effect what it does, and what it leaves behind
      * @param isSafe whether it cannot harm data. Only such actions are offered for many rows at once
-     * @param takesResult whether the operator may add an {@link Order#result}
+     * @param takesResult whether the operator may add an {@link ActionRequest#result}
      */
     record Action(String name, String label, String effect, boolean isSafe, boolean takesResult) {
         public Action(String name, String label, String effect, boolean isSafe) {

@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A few rows of counts, which fit on one page and have no actions. Thread-safe. */
-record SummarySection(String name, String title, List<String> columns, Supplier<List<Row>> rows) implements Section {
+record SummarySection(String name, String title, List<String> columns, Supplier<List<SectionRow>> rows)
+        implements Section {
     @Override
     public List<Filter> filters() {
         return List.of();
@@ -18,26 +19,26 @@ record SummarySection(String name, String title, List<String> columns, Supplier<
     }
 
     @Override
-    public Page list(Query query) {
-        return new Page(rows.get(), "");
+    public SectionPage list(SectionQuery query) {
+        return new SectionPage(rows.get(), "");
     }
 
     /** The section with the items counts them, so the store is not asked twice. */
     @Override
-    public Trouble trouble() {
-        return Trouble.NONE;
+    public AttentionSummary attention() {
+        return AttentionSummary.NONE;
     }
 
     @Override
-    public Optional<Detail> show(String key) {
+    public Optional<ItemDetail> show(String key) {
         return rows.get().stream()
                 .filter(row -> row.key().equals(key))
                 .findFirst()
-                .map(row -> new Detail(row, Map.of(), List.of()));
+                .map(row -> new ItemDetail(row, Map.of(), List.of()));
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         throw new IllegalArgumentException("The section '" + name + "' has no action '" + order.action() + "'");
     }
 }

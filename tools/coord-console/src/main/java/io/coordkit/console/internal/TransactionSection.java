@@ -4,8 +4,8 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.internal.StuckTransactions;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
@@ -21,9 +21,9 @@ public final class TransactionSection implements Section {
     private final TxnLogs logs;
     private final TxnActions actions;
 
-    /** Asks no log yet. Several desks may have the same log. */
-    public TransactionSection(List<TxnDesk> desks) {
-        this.logs = new TxnLogs(desks);
+    /** Asks no log yet. Several views may have the same log. */
+    public TransactionSection(List<TxnOperatorView> operatorViews) {
+        this.logs = new TxnLogs(operatorViews);
         this.actions = new TxnActions(logs);
     }
 
@@ -31,23 +31,23 @@ public final class TransactionSection implements Section {
     static List<Section> ofRunning(LiveParts parts) {
         List<TxnService> services = new ArrayList<>(parts.all(Tcc.class));
         services.addAll(parts.all(TwoPhase.class));
-        List<TxnDesk> desks = new ArrayList<>();
+        List<TxnOperatorView> operatorViews = new ArrayList<>();
         for (TxnService service : services) {
-            if (service.admin() instanceof TxnDesk.Source source) {
-                desks.add(source.desk());
+            if (service.admin() instanceof TxnOperatorView.Source source) {
+                operatorViews.add(source.operatorView());
             }
         }
-        return of(desks);
+        return of(operatorViews);
     }
 
-    /** Returns the sections for transactions and prepared branches, as far as the desks have something to show. */
-    public static List<Section> of(List<TxnDesk> desks) {
+    /** Returns the sections for transactions and prepared branches, as far as the views have something to show. */
+    public static List<Section> of(List<TxnOperatorView> operatorViews) {
         List<Section> sections = new ArrayList<>();
-        if (!desks.isEmpty()) {
-            sections.add(new TransactionSection(desks));
+        if (!operatorViews.isEmpty()) {
+            sections.add(new TransactionSection(operatorViews));
         }
-        if (desks.stream().anyMatch(desk -> desk.databases() != null)) {
-            sections.add(new PreparedSection(desks));
+        if (operatorViews.stream().anyMatch(operatorView -> operatorView.databases() != null)) {
+            sections.add(new PreparedSection(operatorViews));
         }
         return sections;
     }
@@ -95,28 +95,30 @@ public final class TransactionSection implements Section {
     }
 
     @Override
-    public Page list(Query query) {
+    public SectionPage list(SectionQuery query) {
         TxnPages pages = new TxnPages(logs, query);
         return query.filter("gid").map(TxnNames::gid).map(pages::search).orElseGet(pages::next);
     }
 
     @Override
-    public Trouble trouble() {
-        List<StuckTransactions> stuck =
-                logs.all().stream().flatMap(desk -> desk.log().stuck().stream()).toList();
-        return Trouble.of(
+    public AttentionSummary attention() {
+        List<StuckTransactions> stuck = logs.all().stream()
+                .flatMap(operatorView -> operatorView.log().stuck().stream())
+                .toList();
+        return AttentionSummary.of(
                 stuck.stream().mapToLong(StuckTransactions::count).sum(),
                 stuck.stream().flatMap(same -> same.causes().stream()).toList(),
-                cause -> Trouble.filters(cause, "participant"));
+                cause -> AttentionSummary.filters(cause, "participant"));
     }
 
     @Override
-    public Optional<Detail> show(String gid) {
+    public Optional<ItemDetail> show(String gid) {
         List<TxnLogs.Found> found = logs.find(TxnNames.gid(gid));
         if (found.isEmpty()) {
             return committedAlone(gid);
         }
-        Detail detail = TxnViews.detail(found.get(0).desk(), found.get(0).entry());
+        ItemDetail detail =
+                TxnViews.detail(found.get(0).operatorView(), found.get(0).entry());
         if (found.size() > 1) {
             detail.facts()
                     .put(
@@ -126,12 +128,12 @@ public final class TransactionSection implements Section {
         return Optional.of(detail);
     }
 
-    private Optional<Detail> committedAlone(String gid) {
-        for (TxnDesk desk : logs.all()) {
-            XaAccess databases = desk.databases();
-            Optional<Detail> detail = Optional.ofNullable(databases)
+    private Optional<ItemDetail> committedAlone(String gid) {
+        for (TxnOperatorView operatorView : logs.all()) {
+            XaAccess databases = operatorView.databases();
+            Optional<ItemDetail> detail = Optional.ofNullable(databases)
                     .flatMap(known -> known.committedAlone(gid))
-                    .map(status -> TxnViews.detail(desk, TxnEntry.of(status, "")));
+                    .map(status -> TxnViews.detail(operatorView, TxnEntry.of(status, "")));
             if (detail.isPresent()) {
                 detail.get().facts().put("coordinator", "its database alone");
                 return detail;
@@ -141,7 +143,7 @@ public final class TransactionSection implements Section {
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         return switch (order.action()) {
             case RETRY -> retry(List.of(order)).get(0);
             case FORCE_COMMIT -> actions.force(order, true);
@@ -151,7 +153,7 @@ public final class TransactionSection implements Section {
     }
 
     /** Retries many transactions, and returns a result for each order. */
-    public List<Result> retry(List<Order> orders) {
+    public List<ActionResult> retry(List<ActionRequest> orders) {
         return actions.retry(orders);
     }
 }

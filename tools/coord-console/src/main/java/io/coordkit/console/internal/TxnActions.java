@@ -1,14 +1,14 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.console.internal.Result.Kind;
+import io.coordkit.console.internal.ActionResult.Kind;
 import io.coordkit.console.internal.TxnLogs.Found;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
@@ -27,24 +27,24 @@ record TxnActions(TxnLogs logs) {
     private static final Logger log = LoggerFactory.getLogger(TxnActions.class);
 
     /** Checks the order, and returns who has given it and why. */
-    private static String signature(Order order) {
+    private static String signature(ActionRequest order) {
         TxnNames.gid(order.key());
-        return LogText.line(Secrets.hide(order.storedOperator() + ": " + order.storedReason()));
+        return LogText.line(SecretMasking.hide(order.storedOperator() + ": " + order.storedReason()));
     }
 
     /** Returns the entries that the order may mean. Those that are no longer as the operator saw them come last. */
-    private List<Found> find(Order order) {
+    private List<Found> find(ActionRequest order) {
         List<Found> all = logs.find(order.key());
         List<Found> seen = all.stream().filter(each -> isAsSeen(order, each)).toList();
         return seen.isEmpty() ? all : seen;
     }
 
-    private static boolean isAsSeen(Order order, Found found) {
+    private static boolean isAsSeen(ActionRequest order, Found found) {
         return order.seen().isEmpty() || order.seen().equals(found.entry().version());
     }
 
     /** Returns a result for each order. Each log gets one request, because a log in files must be opened for it. */
-    List<Result> retry(List<Order> orders) {
+    List<ActionResult> retry(List<ActionRequest> orders) {
         List<String> signatures = orders.stream().map(TxnActions::signature).toList();
         List<Optional<Found>> found =
                 orders.stream().map(order -> find(order).stream().findFirst()).toList();
@@ -56,9 +56,11 @@ record TxnActions(TxnLogs logs) {
         }
         Set<String> retried = new HashSet<>();
         wanted.stream()
-                .collect(Collectors.groupingBy(Found::desk, Collectors.mapping(Found::entry, Collectors.toList())))
-                .forEach((desk, entries) -> retried.addAll(desk.log().retry(entries)));
-        List<Result> results = new ArrayList<>();
+                .collect(Collectors.groupingBy(
+                        Found::operatorView, Collectors.mapping(Found::entry, Collectors.toList())))
+                .forEach((operatorView, entries) ->
+                        retried.addAll(operatorView.log().retry(entries)));
+        List<ActionResult> results = new ArrayList<>();
         for (int i = 0; i < orders.size(); i++) {
             String gid = orders.get(i).key();
             if (retried.remove(gid)) {
@@ -75,7 +77,7 @@ record TxnActions(TxnLogs logs) {
         return results;
     }
 
-    private static Optional<Result> whyNoRetry(Order order, Optional<Found> found) {
+    private static Optional<ActionResult> whyNoRetry(ActionRequest order, Optional<Found> found) {
         if (found.isEmpty()) {
             return Optional.of(notFound(order.key()));
         }
@@ -88,7 +90,7 @@ record TxnActions(TxnLogs logs) {
                 : Optional.of(refused(entry, entry.needsOperator() ? "cannot be retried" : "needs no retry"));
     }
 
-    Result force(Order order, boolean commit) {
+    ActionResult force(ActionRequest order, boolean commit) {
         String signature = signature(order);
         String gid = order.key();
         List<Found> all = find(order);
@@ -110,10 +112,10 @@ record TxnActions(TxnLogs logs) {
             return refused(entry, "was not changed");
         }
         String open = open(found);
-        if (!found.desk().log().finish(entry, BY_HAND + signature + "; open: " + open)) {
+        if (!found.operatorView().log().finish(entry, BY_HAND + signature + "; open: " + open)) {
             return changed(gid);
         }
-        found.desk().owners().forEach(owner -> owner.stop(gid));
+        found.operatorView().owners().forEach(owner -> owner.stop(gid));
         log.warn("Transaction {}: ended by hand, {}; open: {}", gid, signature, LogText.line(open));
         return result(
                 Kind.DONE,
@@ -126,15 +128,15 @@ record TxnActions(TxnLogs logs) {
     private static String open(Found found) {
         TxnEntry entry = found.entry();
         return entry.isMarked()
-                ? Secrets.hide(entry.status().note())
+                ? SecretMasking.hide(entry.status().note())
                 : entry.branches().stream().map(TxnViews::label).collect(Collectors.joining("; "));
     }
 
     /** The transaction may be running now. Its databases come first, because one of them may commit it alone. */
-    private Result forceUndecided(String gid, boolean commit, String signature) {
+    private ActionResult forceUndecided(String gid, boolean commit, String signature) {
         String reason = "forced: " + signature;
-        for (TxnDesk desk : logs.all()) {
-            XaAccess databases = desk.databases();
+        for (TxnOperatorView operatorView : logs.all()) {
+            XaAccess databases = operatorView.databases();
             if (databases != null
                     && (commit ? databases.committedAlone(gid) : databases.preventAlone(gid, reason)).isPresent()) {
                 return result(Kind.REFUSED, gid, "was committed by its only database. A decision cannot be changed");
@@ -143,8 +145,8 @@ record TxnActions(TxnLogs logs) {
         if (commit) {
             return result(Kind.NOT_FOUND, gid, "is not in the log. An undecided transaction can only be aborted");
         }
-        for (TxnDesk desk : logs.all()) {
-            TxnStatus decided = desk.log().abort(gid, reason);
+        for (TxnOperatorView operatorView : logs.all()) {
+            TxnStatus decided = operatorView.log().abort(gid, reason);
             if (decided.state() != TxnState.ABORTED) {
                 return changed(gid);
             }
@@ -154,7 +156,7 @@ record TxnActions(TxnLogs logs) {
                 Kind.DONE, gid, "was not in the log, and is now aborted. If you expected it there, check its spelling");
     }
 
-    private static Result decidedOtherwise(TxnStatus status) {
+    private static ActionResult decidedOtherwise(TxnStatus status) {
         boolean commit = status.state().isCommit();
         return result(
                 Kind.REFUSED,
@@ -165,7 +167,7 @@ record TxnActions(TxnLogs logs) {
                                 : ". To end it as decided, run: " + TxnCommands.force(status.gid(), commit)));
     }
 
-    private static Result refused(TxnEntry entry, String what) {
+    private static ActionResult refused(TxnEntry entry, String what) {
         return result(
                 Kind.REFUSED,
                 entry.gid(),
@@ -173,15 +175,15 @@ record TxnActions(TxnLogs logs) {
                         + (entry.needsOperator() ? ". " + TxnViews.advice(entry) : ""));
     }
 
-    private static Result notFound(String gid) {
+    private static ActionResult notFound(String gid) {
         return result(Kind.NOT_FOUND, gid, "is not in the log. It is undecided, or was finished and deleted");
     }
 
-    private static Result changed(String gid) {
+    private static ActionResult changed(String gid) {
         return result(Kind.CHANGED, gid, "has changed meanwhile, and was left as it is. See: " + TxnCommands.show(gid));
     }
 
-    private static Result result(Kind kind, String gid, String text) {
-        return new Result(kind, "Transaction '" + Secrets.hide(gid) + "' " + text);
+    private static ActionResult result(Kind kind, String gid, String text) {
+        return new ActionResult(kind, "Transaction '" + SecretMasking.hide(gid) + "' " + text);
     }
 }

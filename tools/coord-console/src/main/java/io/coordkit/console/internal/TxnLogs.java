@@ -1,7 +1,7 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,23 +14,24 @@ final class TxnLogs {
                     (Found found) -> !found.entry().needsOperator())
             .thenComparing(found -> found.entry().status().state().isFinished());
 
-    private final List<TxnDesk> given;
-    private volatile @Nullable List<TxnDesk> distinct;
+    private final List<TxnOperatorView> given;
+    private volatile @Nullable List<TxnOperatorView> distinct;
 
     /** An entry, and the log that has it. */
-    record Found(TxnDesk desk, TxnEntry entry) {}
+    record Found(TxnOperatorView operatorView, TxnEntry entry) {}
 
-    TxnLogs(List<TxnDesk> given) {
+    TxnLogs(List<TxnOperatorView> given) {
         this.given = List.copyOf(given);
         this.distinct = given.size() == 1 ? this.given : null;
     }
 
     /** Returns each log once. Two addresses may lead to the same log, so only its random id can tell. */
-    List<TxnDesk> all() {
-        List<TxnDesk> known = distinct;
+    List<TxnOperatorView> all() {
+        List<TxnOperatorView> known = distinct;
         if (known == null) {
-            Map<String, TxnDesk> byIdentity = new LinkedHashMap<>();
-            given.forEach(desk -> byIdentity.merge(desk.log().identity(), desk, TxnDesk::sharedWith));
+            Map<String, TxnOperatorView> byIdentity = new LinkedHashMap<>();
+            given.forEach(operatorView ->
+                    byIdentity.merge(operatorView.log().identity(), operatorView, TxnOperatorView::sharedWith));
             known = List.copyOf(byIdentity.values());
             distinct = byIdentity.containsKey("") ? null : known;
         }
@@ -40,7 +41,8 @@ final class TxnLogs {
     /** Returns the entries for a gid in all logs, the most urgent one first. */
     List<Found> find(String gid) {
         return all().stream()
-                .flatMap(desk -> desk.log().find(gid).map(entry -> new Found(desk, entry)).stream())
+                .flatMap(operatorView ->
+                        operatorView.log().find(gid).map(entry -> new Found(operatorView, entry)).stream())
                 .sorted(MOST_URGENT_FIRST)
                 .toList();
     }

@@ -9,8 +9,8 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
 import io.coordkit.txn.internal.StuckTransactions;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class TxnPages {
     private static final Pattern CURSOR = Pattern.compile("([01])(?::(-?\\d{1,18}):([!-~]{1,64}))?");
 
     private final TxnLogs logs;
-    private final Query query;
+    private final SectionQuery query;
     private final List<List<TxnState>> groups;
     private final boolean onlyAttention;
     private final Optional<Duration> age;
@@ -45,7 +45,7 @@ final class TxnPages {
         }
     }
 
-    TxnPages(TxnLogs logs, Query query) {
+    TxnPages(TxnLogs logs, SectionQuery query) {
         String state = query.filter("state").orElse("");
         this.logs = logs;
         this.query = query;
@@ -65,11 +65,11 @@ final class TxnPages {
     }
 
     /** Returns the page with only the transaction of that gid, if it fits the other filters. */
-    Page search(String gid) {
-        return new Page(
+    SectionPage search(String gid) {
+        return new SectionPage(
                 rows(logs.find(gid).stream()
-                        .map(found ->
-                                new Dated(found.entry(), found.desk().log().now()))
+                        .map(found -> new Dated(
+                                found.entry(), found.operatorView().log().now()))
                         .filter(this::fitsScan)
                         .toList()),
                 "");
@@ -83,10 +83,10 @@ final class TxnPages {
     }
 
     private Instant decidedBy(Instant now) {
-        return age.map(now::minus).orElseGet(() -> now.plus(Query.OLDEST));
+        return age.map(now::minus).orElseGet(() -> now.plus(SectionQuery.OLDEST));
     }
 
-    Page next() {
+    SectionPage next() {
         Matcher cursor = CURSOR.matcher(query.after().isEmpty() ? "0" : query.after());
         if (!cursor.matches()) {
             throw new IllegalArgumentException("'" + query.after() + "' is not the beginning of a page");
@@ -99,19 +99,20 @@ final class TxnPages {
             page.addAll(scan(groups.get(group), after, query.limit() - page.size()));
             if (page.size() == query.limit()) {
                 LogPosition last = page.get(page.size() - 1).position();
-                return new Page(rows(page), group + ":" + last.decidedMillis() + ":" + last.gid());
+                return new SectionPage(rows(page), group + ":" + last.decidedMillis() + ":" + last.gid());
             }
             after = LogPosition.START;
         }
-        return new Page(rows(page), "");
+        return new SectionPage(rows(page), "");
     }
 
     private List<Dated> scan(List<TxnState> states, LogPosition after, int limit) {
         List<Dated> found = new ArrayList<>();
-        for (TxnDesk desk : logs.all()) {
-            Instant now = desk.log().now();
+        for (TxnOperatorView operatorView : logs.all()) {
+            Instant now = operatorView.log().now();
             for (TxnState state : states) {
-                desk.log()
+                operatorView
+                        .log()
                         .scan(new LogAccess.Scan(state, onlyAttention, decidedBy(now), after, limit))
                         .forEach(entry -> found.add(new Dated(entry, now)));
             }
@@ -123,7 +124,7 @@ final class TxnPages {
     }
 
     /** A transaction that finishes between two scans is read twice. A page shows only its later state. */
-    private List<Row> rows(List<Dated> entries) {
+    private List<SectionRow> rows(List<Dated> entries) {
         Map<LogPosition, Dated> latest = new LinkedHashMap<>();
         entries.forEach(each -> latest.put(each.position(), each));
         return latest.values().stream()
@@ -136,7 +137,7 @@ final class TxnPages {
     }
 
     private boolean hasCause(TxnEntry entry) {
-        return query.filter(Query.CAUSE)
+        return query.filter(SectionQuery.CAUSE)
                 .map(text -> entry.needsOperator()
                         && StuckTransactions.of(entry).causes().stream()
                                 .anyMatch(cause -> cause.text().equals(text)))

@@ -1,13 +1,13 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.TxnDesk;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.TxnLog;
 import java.time.Duration;
@@ -34,7 +34,7 @@ final class TxnViews {
         return state.name().toLowerCase(Locale.ROOT);
     }
 
-    static Row row(TxnEntry entry, Instant now) {
+    static SectionRow row(TxnEntry entry, Instant now) {
         TxnStatus status = entry.status();
         Map<String, Object> cells = new LinkedHashMap<>();
         cells.put("gid", entry.gid());
@@ -48,7 +48,7 @@ final class TxnViews {
                         .map(TxnEntry.Branch::participant)
                         .distinct()
                         .collect(Collectors.joining(", ")));
-        return new Row(entry.gid(), entry.version(), cells, actions(entry), trouble(entry), status.decided());
+        return new SectionRow(entry.gid(), entry.version(), cells, actions(entry), attention(entry), status.decided());
     }
 
     static List<String> actions(TxnEntry entry) {
@@ -68,12 +68,12 @@ final class TxnViews {
         return entry.branches().stream().anyMatch(branch -> branch.participant().equals(TxnEntry.OPERATOR));
     }
 
-    private static String trouble(TxnEntry entry) {
+    private static String attention(TxnEntry entry) {
         if (!entry.needsOperator()) {
             return "";
         }
         String text = entry.unreadable().isEmpty() ? entry.status().note() : entry.unreadable();
-        return text.isEmpty() ? "The coordinator has given up" : Secrets.hide(text);
+        return text.isEmpty() ? "The coordinator has given up" : SecretMasking.hide(text);
     }
 
     /**
@@ -96,26 +96,26 @@ final class TxnViews {
     }
 
     /** Returns what a coordinator in this process knows about the calls; empty if none is making them. */
-    static Optional<TxnDesk.Progress> progress(TxnDesk desk, TxnEntry entry) {
-        return desk.owners().stream()
+    static Optional<TxnOperatorView.Progress> progress(TxnOperatorView operatorView, TxnEntry entry) {
+        return operatorView.owners().stream()
                 .filter(owner -> !entry.status().state().isFinished())
                 .flatMap(owner -> owner.progress(entry).stream())
                 .findFirst();
     }
 
-    static Detail detail(TxnDesk desk, TxnEntry entry) {
-        Instant now = desk.log().now();
+    static ItemDetail detail(TxnOperatorView operatorView, TxnEntry entry) {
+        Instant now = operatorView.log().now();
         TxnStatus status = entry.status();
-        Optional<TxnDesk.Progress> progress = progress(desk, entry);
-        String trace = progress.map(TxnDesk.Progress::traceparent)
+        Optional<TxnOperatorView.Progress> progress = progress(operatorView, entry);
+        String trace = progress.map(TxnOperatorView.Progress::traceparent)
                 .filter(text -> !text.isEmpty())
                 .orElse(entry.facts().traceparent());
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("decided", status.decided());
-        put(facts, "reason", Secrets.hide(status.reason()));
+        put(facts, "reason", SecretMasking.hide(status.reason()));
         put(facts, "abort code", entry.facts().storedAbortCode().replaceFirst("^:", "refused: "));
         put(facts, "aborted by", entry.facts().abortParticipant());
-        put(facts, "note", entry.isMarked() ? "" : Secrets.hide(status.note()));
+        put(facts, "note", entry.isMarked() ? "" : SecretMasking.hide(status.note()));
         put(facts, "coordinator", entry.coordinator());
         put(facts, "trace id", trace.isEmpty() ? "" : trace.split("-", -1)[1]);
         facts.put("version", entry.version());
@@ -129,28 +129,28 @@ final class TxnViews {
         List<Map<String, Object>> branches = entry.branches().stream()
                 .map(branch -> branch(entry, branch, progress, now))
                 .toList();
-        return new Detail(
+        return new ItemDetail(
                 row(entry, now),
                 facts,
-                List.of(new Detail.Part("branches", progress.isPresent() ? LIVE : STORED, branches)));
+                List.of(new ItemDetail.Part("branches", progress.isPresent() ? LIVE : STORED, branches)));
     }
 
     private static Map<String, Object> branch(
-            TxnEntry entry, TxnEntry.Branch branch, Optional<TxnDesk.Progress> progress, Instant now) {
+            TxnEntry entry, TxnEntry.Branch branch, Optional<TxnOperatorView.Progress> progress, Instant now) {
         boolean isKnown = entry.isMarked() || entry.status().state().isFinished();
         Map<String, Object> cells = new LinkedHashMap<>();
         cells.put("branch", branch.id());
         cells.put("participant", branch.participant());
         cells.put("state", !isKnown ? "unknown" : open(entry).contains(branch) ? "open" : "acknowledged");
         cells.put("payload bytes", branch.payloadBytes());
-        for (TxnDesk.Attempts attempts :
-                progress.map(TxnDesk.Progress::branches).orElse(List.of())) {
+        for (TxnOperatorView.Attempts attempts :
+                progress.map(TxnOperatorView.Progress::branches).orElse(List.of())) {
             TxnDetails.Branch live = attempts.branch();
             if (live.id().equals(branch.id())) {
                 cells.put("state", live.acknowledged() ? "acknowledged" : "open");
                 cells.put("attempts", live.attempts());
                 Optional.ofNullable(attempts.nextIn()).ifPresent(wait -> cells.put("next attempt", now.plus(wait)));
-                put(cells, "last error", live.acknowledged() ? "" : Secrets.hide(live.lastResult()));
+                put(cells, "last error", live.acknowledged() ? "" : SecretMasking.hide(live.lastResult()));
             }
         }
         return cells;

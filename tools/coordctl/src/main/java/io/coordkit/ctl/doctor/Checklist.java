@@ -2,7 +2,7 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.doctor.Finding.Level;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +41,7 @@ final class Checklist {
 
     Checklist(String part, String store, Duration timeout) {
         this.part = part;
-        this.store = Secrets.hide(store);
+        this.store = SecretMasking.hide(store);
         this.timeout = timeout;
     }
 
@@ -172,6 +172,6 @@ final class Checklist {
     }
 
     private static String plain(String text) {
-        return Secrets.hide(text).strip().replaceAll("\\s+", " ");
+        return SecretMasking.hide(text).strip().replaceAll("\\s+", " ");
     }
 }

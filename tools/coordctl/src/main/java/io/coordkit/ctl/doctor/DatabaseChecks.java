@@ -1,14 +1,14 @@
 package io.coordkit.ctl.doctor;
 
-import io.coordkit.ctl.doctor.Store.Use;
+import io.coordkit.ctl.doctor.ConfiguredStore.Use;
+import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.StartFailure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.Login;
+import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.sql.JdbcUrl;
-import io.coordkit.txn.twophase.internal.XaFitness;
+import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -30,40 +30,40 @@ final class DatabaseChecks {
     private static final Pattern FAILOVER =
             Pattern.compile("(?is).*autoReconnect=(true|yes).*|jdbc:\\w+:(\\w+://|//[^/?]*,).*");
 
-    private final Store store;
+    private final ConfiguredStore store;
     private final Checklist list;
     private final Statements sql;
 
-    private DatabaseChecks(Store store, Checklist list, Statements sql) {
+    private DatabaseChecks(ConfiguredStore store, Checklist list, Statements sql) {
         this.store = store;
         this.list = list;
         this.sql = sql;
     }
 
-    static void run(Store store, Checklist list) {
+    static void run(ConfiguredStore store, Checklist list) {
         try (Connection connection = connect(store, list.timeout())) {
             list.ok("The database accepts the account");
             new DatabaseChecks(store, list, limited(connection, list.timeout())).all();
         } catch (SQLException e) {
             if (e.getErrorCode() != H2_IS_OPEN && e.getErrorCode() != H2_IS_MISSING) {
-                throw StartFailure.of("The database", e);
+                throw DatabaseStartFailure.of("The database", e);
             }
             list.unchecked(
                     "This embedded database does not exist here, or another process has opened it: "
-                            + Failure.reason(e),
+                            + SqlFailureKind.reason(e),
                     "Stop the application, and run coordctl in its directory. Use H2 for tests and demos only");
         }
     }
 
-    static Connection connect(Store store, Duration timeout) throws SQLException {
-        Login login = Login.of(store.settings(), store.keyStart(), store.uri());
+    static Connection connect(ConfiguredStore store, Duration timeout) throws SQLException {
+        DriverLogin login = DriverLogin.of(store.settings(), store.keyStart(), store.uri());
         // A statement is cancelled first, which leaves the connection for the next check.
         return new UrlSource(harmless(store.uri()), login, timeout, timeout.multipliedBy(2)).getConnection();
     }
 
     /** H2 would create a missing database, and run the script of {@code INIT}. */
     static String harmless(String url) {
-        return Stream.of(url.split(Stores.BETWEEN_URLS, -1))
+        return Stream.of(url.split(StoreFinder.BETWEEN_URLS, -1))
                 .map(one -> one.startsWith("jdbc:h2:")
                         ? one.replaceAll("(?i);(INIT|IFEXISTS)=(\\\\.|[^;\\\\])*+", "") + ";IFEXISTS=TRUE"
                         : one)
@@ -173,7 +173,7 @@ final class DatabaseChecks {
             if (sql.one(row -> row.getBoolean(1), isReadOnly)) {
                 list.problem(
                         "The server or the account is read-only",
-                        Failure.READ_ONLY.remedy().orElseThrow());
+                        SqlFailureKind.READ_ONLY.remedy().orElseThrow());
             }
         });
     }
@@ -189,10 +189,10 @@ final class DatabaseChecks {
 
     private void xa() throws SQLException {
         String name = store.part().substring(store.part().lastIndexOf('.') + 1);
-        XaFitness.requireIsolation(sql.connection().getTransactionIsolation(), name);
+        XaSuitability.requireIsolation(sql.connection().getTransactionIsolation(), name);
         switch (sql.dialect().kind()) {
             case POSTGRESQL -> {
-                int allowed = XaFitness.requireOfPostgreSql(sql, name);
+                int allowed = XaSuitability.requireOfPostgreSql(sql, name);
                 if (sql.one(row -> row.getInt(1), OLD_BRANCHES) > 0) {
                     list.warn(
                             "Branches have been prepared for more than 5 minutes. They keep rows locked, and hold back VACUUM",
@@ -207,10 +207,10 @@ final class DatabaseChecks {
                 }
             }
             case MYSQL -> {
-                XaFitness.requireOfMySql(sql, name);
+                XaSuitability.requireOfMySql(sql, name);
                 recovery();
             }
-            case H2 -> XaFitness.requireOfH2(sql, name);
+            case H2 -> XaSuitability.requireOfH2(sql, name);
         }
     }
 
@@ -218,11 +218,11 @@ final class DatabaseChecks {
         try {
             sql.execute("XA RECOVER");
         } catch (SQLException e) {
-            if (Failure.of(e) == Failure.LOST_CONNECTION) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
                 throw e;
             }
             list.problem(
-                    "The account may not list prepared branches: " + Failure.reason(e),
+                    "The account may not list prepared branches: " + SqlFailureKind.reason(e),
                     "Run GRANT XA_RECOVER_ADMIN ON *.* TO the account");
         }
     }

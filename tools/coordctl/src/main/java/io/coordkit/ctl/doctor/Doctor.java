@@ -1,7 +1,7 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.settings.Application;
+import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
@@ -41,8 +41,8 @@ public final class Doctor {
      * @param timeout the maximum wait for one answer
      * @throws ConfigurationException if the application has no settings of Coordkit
      */
-    public static List<Finding> examine(Application application, Duration timeout) throws InterruptedException {
-        Stores stores = new Stores(application);
+    public static List<Finding> examine(ApplicationSettings application, Duration timeout) throws InterruptedException {
+        StoreFinder stores = new StoreFinder(application);
         if (stores.parts().isEmpty()) {
             throw new ConfigurationException("There are no settings of a store. Name the application's file with"
                     + " --config, or the store with --uri");
@@ -52,7 +52,7 @@ public final class Doctor {
         for (String part : stores.parts()) {
             Checklist list = doctor.list(part, SETTINGS);
             list.read(() -> {
-                List<Store> found = stores.of(part);
+                List<ConfiguredStore> found = stores.of(part);
                 found.forEach(store -> doctor.start(store, list));
                 new SettingsChecks(application, list).all(part, found);
                 if (!part.matches("participants|two-phase\\.databases\\..*")) {
@@ -62,13 +62,13 @@ public final class Doctor {
         }
         doctor.list("all", SETTINGS).check(START, ACCEPTED, () -> StartChecks.others(application));
         doctor.awaitAll();
-        starts.forEach(doctor::rehearse);
+        starts.forEach(doctor::dryRun);
         doctor.awaitAll();
         return merged(doctor.lists);
     }
 
     /** The start would only repeat that a store is unusable, and would wait for it with its own time limits. */
-    private void rehearse(String part, Checklist.Check start) {
+    private void dryRun(String part, Checklist.Check start) {
         if (lists.stream().noneMatch(list -> list.isUnusableFor(part))) {
             Checklist list = list(part, SETTINGS);
             running.put(threads.start("coordctl-doctor", () -> list.check(START, ACCEPTED, start)), list);
@@ -81,12 +81,13 @@ public final class Doctor {
         return list;
     }
 
-    private void start(Store store, Checklist ofSettings) {
+    private void start(ConfiguredStore store, Checklist ofSettings) {
         switch (store.uri().split("[:+]", 2)[0].toLowerCase(Locale.ROOT)) {
             case "jdbc" -> start(store, store.uri(), list -> () -> DatabaseChecks.run(store, list));
             case "redis", "rediss" -> start(store, store.uri(), list -> () -> RedisChecks.run(store, list));
             case "etcd", "etcds" -> start(store, store.uri(), list -> () -> EtcdChecks.run(store, list));
-            case "zk", "zks", "zookeeper" -> start(store, store.uri(), list -> () -> EnsembleChecks.run(store, list));
+            case "zk", "zks", "zookeeper" ->
+                start(store, store.uri(), list -> () -> ZooKeeperEnsembleChecks.run(store, list));
             case "file" -> start(store, store.uri(), list -> () -> LocalChecks.directory(store, list));
             case "memory" -> start(store, store.uri(), list -> () -> LocalChecks.memory(list));
             case "redlock", "redlocks" -> {
@@ -101,7 +102,7 @@ public final class Doctor {
         }
     }
 
-    private void start(Store store, String uri, Function<Checklist, Checklist.Check> checks) {
+    private void start(ConfiguredStore store, String uri, Function<Checklist, Checklist.Check> checks) {
         Checklist list = list(store.part(), new StoreUse(store.part(), uri, "").address());
         running.put(threads.start("coordctl-doctor", () -> list.connect(checks.apply(list))), list);
     }

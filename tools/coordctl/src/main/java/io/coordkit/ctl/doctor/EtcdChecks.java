@@ -3,7 +3,7 @@ package io.coordkit.ctl.doctor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.doctor.Store.Use;
+import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.etcd.internal.EtcdAddress;
 import io.coordkit.etcd.internal.EtcdConnection;
 import io.coordkit.etcd.internal.EtcdFailures;
@@ -28,7 +28,7 @@ final class EtcdChecks {
 
     private EtcdChecks() {}
 
-    static void run(Store store, Checklist list) throws InterruptedException, TimeoutException {
+    static void run(ConfiguredStore store, Checklist list) throws InterruptedException, TimeoutException {
         EtcdAddress address = EtcdAddress.parse(store.uri());
         String keys = store.prefix().path(store.use() == Use.LOCKS ? "ck/" : "ck/ids/");
         String role =

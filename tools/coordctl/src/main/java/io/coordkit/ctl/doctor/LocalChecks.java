@@ -21,7 +21,7 @@ final class LocalChecks {
     }
 
     /** Does not open the log, because that would write to it. */
-    static void directory(Store store, Checklist list) {
+    static void directory(ConfiguredStore store, Checklist list) {
         list.check("directory", "The directory can be written to, and its disk has room", () -> {
             Path directory = Path.of(URI.create(store.uri()));
             if (!Files.exists(directory)) {

@@ -2,16 +2,16 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.doctor.Store.Use;
+import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisConnection.ScriptForm;
 import io.coordkit.redis.internal.RedisFailure;
-import io.coordkit.redis.internal.RedisFitness;
 import io.coordkit.redis.internal.RedisInfo;
 import io.coordkit.redis.internal.RedisScript;
+import io.coordkit.redis.internal.RedisSuitability;
 import io.coordkit.redis.internal.ServerUris;
 import java.time.Instant;
 import java.util.List;
@@ -26,17 +26,18 @@ final class RedisChecks {
     private static final String PROBE =
             RedisScript.load(RedisChecks.class, "probe").text();
 
-    private final Store store;
+    private final ConfiguredStore store;
     private final Checklist list;
     private final RedisConnection redis;
 
-    RedisChecks(Store store, Checklist list, RedisConnection redis) {
+    RedisChecks(ConfiguredStore store, Checklist list, RedisConnection redis) {
         this.store = store;
         this.list = list;
         this.redis = redis;
     }
 
-    static void run(Store store, Checklist list) throws InterruptedException, ExecutionException, TimeoutException {
+    static void run(ConfiguredStore store, Checklist list)
+            throws InterruptedException, ExecutionException, TimeoutException {
         // Ids ignore the query in the URI of a single server.
         RedisAddress address = store.use() == Use.LOCKS || store.uri().matches("(?is)rediss?\\+.*")
                 ? RedisAddress.parse(store.uri())
@@ -49,7 +50,7 @@ final class RedisChecks {
         }
     }
 
-    static RedisConnection open(RedisAddress address, Store store, Checklist list) {
+    static RedisConnection open(RedisAddress address, ConfiguredStore store, Checklist list) {
         ConnectionOptions.Limits limits = new ConnectionOptions.Limits(list.timeout(), list.timeout(), false, 2, 1);
         try {
             RedisConnection redis = RedisClients.open(
@@ -87,11 +88,11 @@ final class RedisChecks {
                 "eviction", "The version is supported, and Redis keeps Coordkit's keys when its memory is full", () -> {
                     switch (store.use()) {
                         case LOCKS ->
-                            RedisFitness.requireForLocks(
+                            RedisSuitability.requireForLocks(
                                     info,
                                     store.settings().flag("eviction-allowed").orElse(false),
                                     list::warn);
-                        case RANGES -> RedisFitness.requireForRanges(info, list::warn);
+                        case RANGES -> RedisSuitability.requireForRanges(info, list::warn);
                         default -> {
                             if (info.mayEvict()) {
                                 list.warn(

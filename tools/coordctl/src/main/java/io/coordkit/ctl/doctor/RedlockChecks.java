@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.lock.redlock.RedlockOptions;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisConnection;
-import io.coordkit.redis.internal.RedisFitness;
+import io.coordkit.redis.internal.RedisSuitability;
 import io.coordkit.redis.internal.ServerUris;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -25,11 +25,11 @@ final class RedlockChecks {
             "local m = redis.call('HMGET', KEYS[1], 'max-ttl', 'nodes') return {m[1] or '', m[2] or ''}";
 
     private final Map<String, String> nodeByRun = new ConcurrentHashMap<>();
-    private final Store store;
+    private final ConfiguredStore store;
     private final List<RedisAddress> nodes;
 
     /** @throws ConfigurationException if the URI is malformed */
-    RedlockChecks(Store store) {
+    RedlockChecks(ConfiguredStore store) {
         this.store = store;
         try {
             URI uri = new URI(store.uri());
@@ -60,7 +60,7 @@ final class RedlockChecks {
             checks.reports(info -> list.check(
                     "node",
                     "The node is independent, and keeps its votes when its memory is full",
-                    () -> RedisFitness.requireForRedlock(node.uris().get(0), info, nodeByRun, list::warn)));
+                    () -> RedisSuitability.requireForRedlock(node.uris().get(0), info, nodeByRun, list::warn)));
             list.check("max-ttl", "No client has stored another max-ttl or number of nodes", () -> {
                 Duration maxTtl = store.settings().duration("max-ttl").orElse(RedlockOptions.DEFAULTS.maxTtl());
                 List<String> stored = checks.eval(MARKER, KEYS + "node");

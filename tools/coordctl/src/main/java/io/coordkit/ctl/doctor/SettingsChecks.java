@@ -1,8 +1,8 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.config.Settings;
-import io.coordkit.ctl.doctor.Store.Use;
-import io.coordkit.ctl.settings.Application;
+import io.coordkit.ctl.doctor.ConfiguredStore.Use;
+import io.coordkit.ctl.settings.ApplicationSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,15 +21,15 @@ final class SettingsChecks {
     private static final Duration LOG_RETENTION = Duration.ofDays(7);
     private static final Duration GUARD_RETENTION = Duration.ofDays(8);
 
-    private final Application application;
+    private final ApplicationSettings application;
     private final Checklist list;
 
-    SettingsChecks(Application application, Checklist list) {
+    SettingsChecks(ApplicationSettings application, Checklist list) {
         this.application = application;
         this.list = list;
     }
 
-    void all(String part, List<Store> stores) {
+    void all(String part, List<ConfiguredStore> stores) {
         Settings settings = application.part(part);
         if (part.startsWith("ids.") && stores.isEmpty()) {
             list.check(
@@ -39,7 +39,7 @@ final class SettingsChecks {
                             "With a fixed worker number, ids can repeat if the clock is set back before a restart",
                             "Set worker-store instead of worker, or let NTP correct the clock only gradually"));
         }
-        for (Store store : stores) {
+        for (ConfiguredStore store : stores) {
             if (store.use() == Use.LOG) {
                 coordinator(part, settings);
             }
@@ -116,7 +116,7 @@ final class SettingsChecks {
     }
 
     /** All these pools have at least 8 connections by default. */
-    private void pool(Store store) {
+    private void pool(ConfiguredStore store) {
         list.check("pool", "The application's pool has room for spare connections", () -> {
             for (String key : POOL_SIZES) {
                 int size = application
@@ -154,7 +154,7 @@ final class SettingsChecks {
     }
 
     /** Coordkit adds both limits to a URL that it opens itself. */
-    private void timeout(Store store, String name) {
+    private void timeout(ConfiguredStore store, String name) {
         boolean inSeconds = store.uri().startsWith("jdbc:postgresql:");
         String remedy =
                 "Set " + (inSeconds ? "connectTimeout=5&socketTimeout=30" : "connectTimeout=5000&socketTimeout=30000")

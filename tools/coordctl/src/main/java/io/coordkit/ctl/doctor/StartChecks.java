@@ -1,13 +1,13 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.CoordkitConfig;
-import io.coordkit.ctl.settings.Application;
-import io.coordkit.internal.Rehearsal;
+import io.coordkit.ctl.settings.ApplicationSettings;
+import io.coordkit.internal.DryRun;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Runs the application's own start for one part, as a {@link Rehearsal}. */
+/** Runs the application's own start for one part, as a {@link DryRun}. */
 final class StartChecks {
     private static final Pattern REMOTE =
             Pattern.compile("coordkit\\.[^.]+\\.(participants|destinations|endpoints)\\..*");
@@ -15,7 +15,7 @@ final class StartChecks {
     private StartChecks() {}
 
     /** Returns the check, with all settings read. So it can run on another thread. */
-    static Checklist.Check of(Application application, String part) {
+    static Checklist.Check of(ApplicationSettings application, String part) {
         Map<String, String> values = new TreeMap<>(application.values(part));
         // Only the application has its beans, its variables for remote services, and the name of its pod.
         if (application.keys(part).stream()
@@ -33,11 +33,11 @@ final class StartChecks {
             values.put(worker, "0");
         }
         values.replaceAll((key, value) -> DatabaseChecks.harmless(value));
-        return () -> Rehearsal.of(CoordkitConfig.fromMap(values));
+        return () -> DryRun.of(CoordkitConfig.fromMap(values));
     }
 
     /** Checks the keys that belong to no part. */
-    static void others(Application application) {
-        Rehearsal.of(CoordkitConfig.fromMap(application.outsideParts()));
+    static void others(ApplicationSettings application) {
+        DryRun.of(CoordkitConfig.fromMap(application.outsideParts()));
     }
 }

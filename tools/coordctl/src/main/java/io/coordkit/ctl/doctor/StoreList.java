@@ -1,12 +1,12 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.CoordException;
-import io.coordkit.ctl.settings.Application;
-import io.coordkit.internal.Secrets;
+import io.coordkit.ctl.settings.ApplicationSettings;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.StoreUse;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,8 +23,8 @@ public final class StoreList {
      *
      * @throws io.coordkit.ConfigurationException if a store is not known for sure
      */
-    public static List<StoreUse> of(Application application) {
-        Stores stores = new Stores(application);
+    public static List<StoreUse> of(ApplicationSettings application) {
+        StoreFinder stores = new StoreFinder(application);
         return stores.parts().stream()
                 .flatMap(part -> stores.of(part).stream())
                 .map(store -> store.uri().startsWith("jdbc:")
@@ -33,10 +33,10 @@ public final class StoreList {
                 .toList();
     }
 
-    private static StoreUse withTables(Store store) {
+    private static StoreUse withTables(ConfiguredStore store) {
         try (Connection connection = DatabaseChecks.connect(store, TIMEOUT)) {
             Statements sql = DatabaseChecks.limited(connection, TIMEOUT);
-            Tables tables = Tables.of(sql, store.schema());
+            TableCatalog tables = TableCatalog.of(sql, store.schema());
             for (String name : store.tables()) {
                 tables.find(sql, name);
             }
@@ -46,13 +46,13 @@ public final class StoreList {
                     : connection.getMetaData().getURL();
             return StoreUse.ofTables(store.part(), url, tables.names());
         } catch (SQLException e) {
-            return unknown(store, Failure.reason(e));
+            return unknown(store, SqlFailureKind.reason(e));
         } catch (CoordException e) {
             return unknown(store, String.valueOf(e.getMessage()));
         }
     }
 
-    private static StoreUse unknown(Store store, String reason) {
-        return new StoreUse(store.part(), store.uri(), "tables unknown: " + Secrets.hide(reason));
+    private static StoreUse unknown(ConfiguredStore store, String reason) {
+        return new StoreUse(store.part(), store.uri(), "tables unknown: " + SecretMasking.hide(reason));
     }
 }

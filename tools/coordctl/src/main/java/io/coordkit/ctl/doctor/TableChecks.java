@@ -1,12 +1,12 @@
 package io.coordkit.ctl.doctor;
 
-import io.coordkit.ctl.doctor.Store.Use;
-import io.coordkit.ctl.schema.Scripts;
+import io.coordkit.ctl.doctor.ConfiguredStore.Use;
+import io.coordkit.ctl.schema.SchemaScripts;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import java.sql.SQLException;
@@ -51,13 +51,13 @@ final class TableChecks {
                     "Messages wait for more than 5 minutes",
                     "Run coordctl message backlog"));
 
-    private final Store store;
+    private final ConfiguredStore store;
     private final Checklist list;
     private final Statements sql;
     private final Dialect dialect;
     private final Optional<String> schema;
 
-    TableChecks(Store store, Checklist list, Statements sql) {
+    TableChecks(ConfiguredStore store, Checklist list, Statements sql) {
         this.store = store;
         this.list = list;
         this.sql = sql;
@@ -67,13 +67,13 @@ final class TableChecks {
 
     void all() {
         switch (store.use()) {
-            case LOCKS -> needed(Scripts.LOCKS, store.tables());
-            case WORKERS, RANGES -> needed(Scripts.IDS, store.tables());
-            case LOG -> needed(Scripts.LOG, store.tables());
-            case XA -> needed(Scripts.XA, store.tables());
+            case LOCKS -> needed(SchemaScripts.LOCKS, store.tables());
+            case WORKERS, RANGES -> needed(SchemaScripts.IDS, store.tables());
+            case LOG -> needed(SchemaScripts.LOG, store.tables());
+            case XA -> needed(SchemaScripts.XA, store.tables());
             case PARTICIPANTS -> guards();
-            case SAGAS -> needed(Scripts.SAGAS, store.tables());
-            case OUTBOX -> needed(Scripts.OUTBOX, store.tables());
+            case SAGAS -> needed(SchemaScripts.SAGAS, store.tables());
+            case OUTBOX -> needed(SchemaScripts.OUTBOX, store.tables());
         }
         if (store.use() == Use.PARTICIPANTS) {
             list.check(
@@ -87,7 +87,7 @@ final class TableChecks {
     private void guards() {
         Set<String> existing = new HashSet<>();
         list.check("guards", "The guard tables can be looked up", () -> {
-            Tables tables = Tables.of(sql, schema);
+            TableCatalog tables = TableCatalog.of(sql, schema);
             for (String name : List.of(TCC_GUARD, SAGA_GUARD)) {
                 if (!dialect.columns(sql, tables.find(sql, name)).isEmpty()) {
                     existing.add(name);
@@ -95,22 +95,22 @@ final class TableChecks {
             }
         });
         if (existing.contains(SAGA_GUARD)) {
-            needed(Scripts.SAGAS, List.of(SAGA_GUARD));
+            needed(SchemaScripts.SAGAS, List.of(SAGA_GUARD));
         }
         if (existing.contains(TCC_GUARD) || existing.isEmpty()) {
-            needed(Scripts.TCC, List.of(TCC_GUARD));
+            needed(SchemaScripts.TCC, List.of(TCC_GUARD));
         }
     }
 
-    private void needed(Scripts part, List<String> names) {
+    private void needed(SchemaScripts part, List<String> names) {
         for (String name : names) {
             list.check(name, "The table fits, and the account may use it", () -> table(part, name));
         }
     }
 
-    private void table(Scripts part, String name) throws SQLException {
-        Tables tables = Tables.of(sql, schema);
-        Table table = tables.find(sql, name);
+    private void table(SchemaScripts part, String name) throws SQLException {
+        TableCatalog tables = TableCatalog.of(sql, schema);
+        QualifiedTable table = tables.find(sql, name);
         namesakes(table);
         if (dialect.columns(sql, table).isEmpty()) {
             missing(part, table);
@@ -122,11 +122,14 @@ final class TableChecks {
             counter(table);
             return;
         }
-        if (part == Scripts.LOCKS || part == Scripts.LOG || store.use() == Use.SAGAS || store.use() == Use.WORKERS) {
-            Tables.requireEmptyTexts(sql);
+        if (part == SchemaScripts.LOCKS
+                || part == SchemaScripts.LOG
+                || store.use() == Use.SAGAS
+                || store.use() == Use.WORKERS) {
+            TableCatalog.requireEmptyTexts(sql);
         }
         tables.check(sql, name, part.owner());
-        Tables.missingColumns(sql, table, part.owner())
+        TableCatalog.missingColumns(sql, table, part.owner())
                 .ifPresent(change -> list.warn(
                         "The table lacks the columns of a later release",
                         "Run " + dialect.alterTable(table.shown(), List.of(change))));
@@ -144,7 +147,7 @@ final class TableChecks {
         }
     }
 
-    private void counter(Table table) throws SQLException {
+    private void counter(QualifiedTable table) throws SQLException {
         right("UPDATE " + table + " SET max_id = max_id", table)
                 .ifPresent(remedy -> list.problem("The account may not allocate ids", remedy));
         right("INSERT INTO " + table + " SELECT * FROM " + table, table)
@@ -153,7 +156,7 @@ final class TableChecks {
                 .ifPresent(storage -> list.problem(
                         "Ids can repeat: " + storage.fault(),
                         "Run " + dialect.alterTable(table.shown(), List.of(storage.change()))));
-        long largest = Tables.largest(sql, table, "max_id");
+        long largest = TableCatalog.largest(sql, table, "max_id");
         if (largest < Long.MAX_VALUE) {
             list.warn(
                     "The column max_id holds ids only up to " + largest,
@@ -162,7 +165,7 @@ final class TableChecks {
     }
 
     /** Returns the remedy if the account may not run the statement. */
-    private Optional<String> right(String statement, Table table) throws SQLException {
+    private Optional<String> right(String statement, QualifiedTable table) throws SQLException {
         return isAllowed(statement + " WHERE 1 = 0")
                 ? Optional.empty()
                 : Optional.of("Run GRANT " + statement.split(" ", 2)[0] + " ON " + table + " TO the account");
@@ -173,14 +176,14 @@ final class TableChecks {
             sql.execute(statement);
             return true;
         } catch (SQLException e) {
-            if (Failure.of(e) == Failure.NO_RIGHT) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
                 return false;
             }
             throw e;
         }
     }
 
-    private void missing(Scripts part, Table table) throws SQLException {
+    private void missing(SchemaScripts part, QualifiedTable table) throws SQLException {
         String remedy = ("Apply the output of: coordctl schema --for "
                         + dialect.kind().name().toLowerCase(Locale.ROOT) + " --part "
                         + part.name().toLowerCase(Locale.ROOT))
@@ -202,7 +205,7 @@ final class TableChecks {
     }
 
     /** MySQL checks the rights when it prepares a statement. The statement is never run. */
-    private boolean mayCreate(Table table) throws SQLException {
+    private boolean mayCreate(QualifiedTable table) throws SQLException {
         return switch (dialect.kind()) {
             case POSTGRESQL ->
                 sql.one(row -> row.getBoolean(1), "SELECT has_schema_privilege(?, 'CREATE')", table.schema());
@@ -221,7 +224,7 @@ final class TableChecks {
     }
 
     /** On PostgreSQL, each account can have its own search path, and so its own tables in the same database. */
-    private void namesakes(Table table) throws SQLException {
+    private void namesakes(QualifiedTable table) throws SQLException {
         if (dialect.kind() == DatabaseKind.POSTGRESQL && schema.isEmpty()) {
             sql.first(
                             row -> row.getString(1),

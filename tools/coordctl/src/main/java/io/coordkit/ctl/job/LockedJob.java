@@ -1,6 +1,6 @@
 package io.coordkit.ctl.job;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class LockedJob {
                 Map.of("COORDKIT_LOCK_NAME", hold.name(), "COORDKIT_LOCK_TOKEN", Long.toString(hold.token()));
         try {
             hold.check();
-            try (Processes processes = Processes.start(command, variables)) {
+            try (JobProcesses processes = JobProcesses.start(command, variables)) {
                 boolean isSafe = watch(processes, isStopped);
                 if (!isSafe) {
                     messages.accept(loss() + ". The command is ended, and may have done only a part of its work");
@@ -77,7 +77,7 @@ public final class LockedJob {
     }
 
     /** Waits until the command has ended or must end. Returns false if the lock is the reason. */
-    private boolean watch(Processes processes, BooleanSupplier isStopped) throws InterruptedException {
+    private boolean watch(JobProcesses processes, BooleanSupplier isStopped) throws InterruptedException {
         long scanned = System.nanoTime();
         while (!processes.awaitCommand(Duration.ZERO)) {
             if (!isSafe()) {
@@ -102,7 +102,7 @@ public final class LockedJob {
         return true;
     }
 
-    private void end(Processes processes) throws InterruptedException {
+    private void end(JobProcesses processes) throws InterruptedException {
         long began = System.nanoTime();
         processes.scan();
         processes.terminate();
@@ -130,7 +130,7 @@ public final class LockedJob {
     private String loss() {
         try {
             hold.check();
-            return "Lock '" + Secrets.hide(hold.name()) + "' expires soon, because the store does not renew it";
+            return "Lock '" + SecretMasking.hide(hold.name()) + "' expires soon, because the store does not renew it";
         } catch (LockLostException e) {
             return String.valueOf(e.getMessage());
         }

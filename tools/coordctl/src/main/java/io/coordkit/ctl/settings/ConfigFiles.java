@@ -1,7 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.settings.Locations.Place;
+import io.coordkit.ctl.settings.ConfigLocations.Place;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,22 +24,22 @@ final class ConfigFiles {
     private static final String LOCATION = "spring.config.location";
     private static final String NAME = "spring.config.name";
 
-    private final List<Source> overrides;
+    private final List<ConfigSource> overrides;
     private final Set<String> ignored;
-    private final Locations locations;
+    private final ConfigLocations locations;
     private final List<Node> roots = new ArrayList<>();
     private final Set<Path> loaded = new HashSet<>();
     private final Set<String> profiles = new LinkedHashSet<>();
 
     /** A document, or a root without values. What it imports wins over it. In all lists of nodes, the first one wins. */
     private static final class Node {
-        final Source source;
+        final ConfigSource source;
         final List<Node> ofFirstPass = new ArrayList<>();
         final List<Node> ofSecondPass = new ArrayList<>();
         Supplier<List<Place>> imports = List::of;
         boolean isOfProfile;
 
-        Node(Source source) {
+        Node(ConfigSource source) {
             this.source = source;
         }
 
@@ -49,11 +49,11 @@ final class ConfigFiles {
         }
     }
 
-    private ConfigFiles(List<Path> files, List<Source> overrides, Set<String> ignored) {
+    private ConfigFiles(List<Path> files, List<ConfigSource> overrides, Set<String> ignored) {
         this.overrides = overrides;
         this.ignored = ignored;
         List<String> names = sources().list(NAME);
-        this.locations = new Locations(files, names.isEmpty() ? List.of("application") : names, ignored);
+        this.locations = new ConfigLocations(files, names.isEmpty() ? List.of("application") : names, ignored);
     }
 
     /**
@@ -62,9 +62,10 @@ final class ConfigFiles {
      * @param overrides the sources that win over all files
      * @param looksAround whether to notice the files that Spring Boot would find by itself
      */
-    static Sources load(List<Path> files, List<Source> overrides, Set<String> ignored, boolean looksAround) {
+    static ConfigSources load(
+            List<Path> files, List<ConfigSource> overrides, Set<String> ignored, boolean looksAround) {
         ConfigFiles loader = new ConfigFiles(files, overrides, ignored);
-        Sources given = loader.sources();
+        ConfigSources given = loader.sources();
         loader.roots.add(root(() -> given.list(IMPORT).stream()
                 .flatMap(group -> loader.locations.find(group, null, loader.profiles).stream())
                 .toList()));
@@ -76,9 +77,9 @@ final class ConfigFiles {
         }
         loader.roots.add(root(loader::named));
         loader.roots.forEach(loader::addImports);
-        loader.profiles.addAll(Profiles.active(loader.sources()));
+        loader.profiles.addAll(ActiveProfiles.active(loader.sources()));
         loader.roots.forEach(loader::addImports);
-        Profiles.refuseMisspelt(
+        ActiveProfiles.refuseMisspelt(
                 loader.profiles,
                 loader.roots.stream()
                         .flatMap(Node::all)
@@ -88,13 +89,13 @@ final class ConfigFiles {
                 ignored);
         if (looksAround && given.get(LOCATION).isEmpty()) {
             new NearbyFiles(loader.locations).find(loader.profiles).forEach(loader::addPossible);
-            Profiles.active(loader.sources()); // refuses if one of these files chooses other profiles
+            ActiveProfiles.active(loader.sources()); // refuses if one of these files chooses other profiles
         }
         return loader.sources();
     }
 
     private static Node root(Supplier<List<Place>> imports) {
-        Node root = new Node(Source.of("", Map.of()));
+        Node root = new Node(ConfigSource.of("", Map.of()));
         root.imports = imports;
         return root;
     }
@@ -104,8 +105,8 @@ final class ConfigFiles {
         locations.named().forEach(file -> places.add(new Place(file, "", false)));
         for (Path file : locations.named()) {
             String stem = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
-            Locations beside = new Locations(List.of(), List.of(stem), ignored);
-            profiles.forEach(profile -> places.addAll(beside.inFolder(Locations.parent(file), "-" + profile)));
+            ConfigLocations beside = new ConfigLocations(List.of(), List.of(stem), ignored);
+            profiles.forEach(profile -> places.addAll(beside.inFolder(ConfigLocations.parent(file), "-" + profile)));
         }
         return places;
     }
@@ -113,18 +114,18 @@ final class ConfigFiles {
     private void addPossible(NearbyFiles.Found file) {
         String name = file.place().path().toString();
         if (!ignored.contains(name)) {
-            Node root = new Node(Source.of("", Map.of())
-                    .possible(new Source.Doubt(name, "name it with --config too, and the file that wins last")));
+            Node root = new Node(ConfigSource.of("", Map.of())
+                    .possible(new ConfigSource.Doubt(name, "name it with --config too, and the file that wins last")));
             root.imports = () -> List.of(file.place());
             roots.add(file.isWeaker() ? roots.size() : 0, root);
             addImports(root);
         }
     }
 
-    private Sources sources() {
-        Stream<Source> documents =
+    private ConfigSources sources() {
+        Stream<ConfigSource> documents =
                 roots.stream().flatMap(Node::all).filter(this::applies).map(node -> node.source);
-        return new Sources(Stream.concat(overrides.stream(), documents).toList(), List.copyOf(profiles));
+        return new ConfigSources(Stream.concat(overrides.stream(), documents).toList(), List.copyOf(profiles));
     }
 
     private void addImports(Node node) {
@@ -159,20 +160,20 @@ final class ConfigFiles {
         return taken;
     }
 
-    private List<Node> read(Place place, Source.@Nullable Doubt doubt) {
-        boolean isTree = place.format().equals(Locations.TREE);
-        List<Source> documents = isTree
+    private List<Node> read(Place place, ConfigSource.@Nullable Doubt doubt) {
+        boolean isTree = place.format().equals(ConfigLocations.TREE);
+        List<ConfigSource> documents = isTree
                 ? ConfigTree.read(place.path(), ignored)
                 : SettingFile.read(place.path(), place.format()).stream()
-                        .map(values -> Source.of(place.path().toString(), values))
+                        .map(values -> ConfigSource.of(place.path().toString(), values))
                         .toList();
         List<Node> nodes = new ArrayList<>();
-        for (Source document : documents) {
+        for (ConfigSource document : documents) {
             Node node = new Node(doubt == null ? document : document.possible(doubt));
             node.isOfProfile = place.isOfProfile();
             node.imports = () -> document.get(IMPORT).stream()
                     .map(text -> sources().resolve(IMPORT, text))
-                    .flatMap(Sources::elements)
+                    .flatMap(ConfigSources::elements)
                     .flatMap(group -> locations.find(group, isTree ? null : place.path(), profiles).stream())
                     .toList();
             nodes.add(0, node);
@@ -182,7 +183,7 @@ final class ConfigFiles {
 
     private boolean applies(Node node) {
         List<String> conditions = node.source.get("spring.config.activate.on-profile").stream()
-                .flatMap(Sources::elements)
+                .flatMap(ConfigSources::elements)
                 .toList();
         return (conditions.isEmpty()
                         || (!profiles.isEmpty()
@@ -200,13 +201,14 @@ final class ConfigFiles {
                         overrides.stream(), roots.stream().flatMap(Node::all).map(node -> node.source))
                 .flatMap(source -> source.get(key).stream())
                 .findFirst();
-        Sources given = new Sources(overrides, List.of());
+        ConfigSources given = new ConfigSources(overrides, List.of());
         boolean isKubernetes = given.raw("KUBERNETES_SERVICE_HOST").isPresent();
         if (chosen.isEmpty() && !isKubernetes && !platform.equalsIgnoreCase("kubernetes")) {
             throw new ConfigurationException("Some settings apply only on the cloud platform '" + platform
                     + "', which coordctl cannot recognize. Add --set " + key + "=" + platform
                     + ", or another platform");
         }
-        return Keys.uniform(platform).equals(Keys.uniform(chosen.orElse(isKubernetes ? "kubernetes" : "none")));
+        return RelaxedKeys.uniform(platform)
+                .equals(RelaxedKeys.uniform(chosen.orElse(isKubernetes ? "kubernetes" : "none")));
     }
 }

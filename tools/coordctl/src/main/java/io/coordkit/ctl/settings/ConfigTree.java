@@ -19,9 +19,9 @@ final class ConfigTree {
     private ConfigTree() {}
 
     /** A file that cannot be read, such as a keystore, is refused only if a command needs its key. */
-    static List<Source> read(Path folder, Set<String> ignored) {
+    static List<ConfigSource> read(Path folder, Set<String> ignored) {
         Map<String, String> values = new HashMap<>();
-        List<Source> sources = new ArrayList<>();
+        List<ConfigSource> sources = new ArrayList<>();
         try (Stream<Path> files = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String key = folder.relativize(file).toString().replace('/', '.');
@@ -31,14 +31,15 @@ final class ConfigTree {
                 try {
                     values.put(key, ConfigText.read(file).strip());
                 } catch (ConfigurationException e) {
-                    sources.add(Source.of(file.toString(), Map.of(key, "\0"))
-                            .possible(new Source.Doubt(file.toString(), "make it a text that this user may read")));
+                    sources.add(ConfigSource.of(file.toString(), Map.of(key, "\0"))
+                            .possible(
+                                    new ConfigSource.Doubt(file.toString(), "make it a text that this user may read")));
                 }
             }
         } catch (IOException | UncheckedIOException e) {
             throw new ConfigurationException("The folder " + folder + " cannot be read: " + e, e);
         }
-        sources.add(Source.of("configtree:" + folder, values));
+        sources.add(ConfigSource.of("configtree:" + folder, values));
         return sources;
     }
 }

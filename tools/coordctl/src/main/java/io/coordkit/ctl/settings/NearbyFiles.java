@@ -1,7 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.config.internal.ConfigText;
-import io.coordkit.ctl.settings.Locations.Place;
+import io.coordkit.ctl.settings.ConfigLocations.Place;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Finds the files that Spring Boot reads without being told: those in its working directory, in {@code config}, and in
  * the folders of {@code config}. That directory may be the one of a named file, or the one of coordctl.
  */
-record NearbyFiles(Locations locations) {
+record NearbyFiles(ConfigLocations locations) {
     /** @param isWeaker whether all named files would win over this one */
     record Found(Place place, boolean isWeaker) {}
 
@@ -26,7 +26,7 @@ record NearbyFiles(Locations locations) {
                         .anyMatch(name -> name(file).matches("\\Q" + name + "\\E(-.*)?\\.(ya?ml|properties)")))
                 .toList();
         Set<Path> homes =
-                new LinkedHashSet<>(usual.stream().map(Locations::home).toList());
+                new LinkedHashSet<>(usual.stream().map(ConfigLocations::home).toList());
         Path here = Path.of("").toAbsolutePath();
         // After sudo, the user may have no access to this directory.
         if ((!usual.isEmpty() || locations.named().isEmpty()) && Files.isExecutable(here)) {
@@ -59,7 +59,7 @@ record NearbyFiles(Locations locations) {
 
     /** With such a file, Spring Cloud fetches settings from a server before it reads the other files. */
     private void refuseSpringCloud(Path home) {
-        Locations bootstrap = new Locations(List.of(), List.of("bootstrap"), Set.of());
+        ConfigLocations bootstrap = new ConfigLocations(List.of(), List.of("bootstrap"), Set.of());
         Stream.of("", "config")
                 .flatMap(folder -> bootstrap.inFolder(home.resolve(folder), "").stream())
                 .map(Place::path)
@@ -67,7 +67,7 @@ record NearbyFiles(Locations locations) {
                 .filter(file -> ConfigText.read(file).contains("spring"))
                 .findFirst()
                 .ifPresent(file -> {
-                    throw Locations.refusal(file.toString(), "coordctl does not follow Spring Cloud");
+                    throw ConfigLocations.refusal(file.toString(), "coordctl does not follow Spring Cloud");
                 });
     }
 

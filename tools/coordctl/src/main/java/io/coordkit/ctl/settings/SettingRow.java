@@ -1,6 +1,6 @@
 package io.coordkit.ctl.settings;
 
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 
 /**
  * One effective setting, without secrets.
@@ -10,10 +10,10 @@ import io.coordkit.internal.Secrets;
 public record SettingRow(String key, String value, String origin) {
     /** Shows only the values of known keys, because a misspelt one may have a password. */
     static SettingRow masked(String key, String value, String origin) {
-        boolean isShown =
-                !Keys.lastWord(key).matches(".*(password|secret)") && (key.startsWith("spring.") || Keys.isKnown(key));
+        boolean isShown = !RelaxedKeys.lastWord(key).matches(".*(password|secret)")
+                && (key.startsWith("spring.") || RelaxedKeys.isKnown(key));
         // An account may contain blanks and quotes, and its address may lack the scheme.
-        String hidden = Secrets.hide(value).replaceFirst("(?s)^([\\w:+]*//)?(?!\\*{3}@)[^/]*:.*@", "$1***@");
+        String hidden = SecretMasking.hide(value).replaceFirst("(?s)^([\\w:+]*//)?(?!\\*{3}@)[^/]*:.*@", "$1***@");
         return new SettingRow(key, isShown ? hidden : "***", origin);
     }
 }

@@ -21,7 +21,7 @@ final class SpringClients {
     private static final String CURRENT_SCHEMA = HIKARI + "data-source-properties.currentSchema";
     private static final String REDIS = "spring.data.redis.";
 
-    private final Sources sources;
+    private final ConfigSources sources;
     private final Set<String> ignored;
     private final Map<String, String> settings;
     private final String key;
@@ -29,12 +29,12 @@ final class SpringClients {
     /** What stands before {@code user} and {@code password} in the keys of this store. */
     private final String start;
 
-    private SpringClients(Sources sources, Set<String> ignored, Map<String, String> settings, String key) {
+    private SpringClients(ConfigSources sources, Set<String> ignored, Map<String, String> settings, String key) {
         this.sources = sources;
         this.ignored = ignored;
         this.settings = settings;
         this.key = key;
-        String word = Keys.lastWord(key);
+        String word = RelaxedKeys.lastWord(key);
         this.start = word.equals("floor")
                 ? key + "."
                 : key.substring(0, key.length() - word.length()) + (word.equals("worker-store") ? "worker-" : "");
@@ -42,7 +42,7 @@ final class SpringClients {
 
     /** Changes the settings. An account that they already have stays, so an operator can use another one. */
     static void replace(
-            Sources sources, Set<String> ignored, Map<String, String> settings, String key, String address) {
+            ConfigSources sources, Set<String> ignored, Map<String, String> settings, String key, String address) {
         SpringClients clients = new SpringClients(sources, ignored, settings, key);
         settings.put(
                 key,
@@ -116,7 +116,8 @@ final class SpringClients {
 
     /** The driver knows only this spelling. */
     private static boolean isCurrentSchema(String written) {
-        return Keys.uniform(written).equals(Keys.uniform(CURRENT_SCHEMA)) && written.matches(".*currentSchema]?");
+        return RelaxedKeys.uniform(written).equals(RelaxedKeys.uniform(CURRENT_SCHEMA))
+                && written.matches(".*currentSchema]?");
     }
 
     private String withSchemaOfHikari(String url) {
@@ -178,9 +179,9 @@ final class SpringClients {
 
     /** Returns the letters and digits of a key after the name of its client; empty if it has another beginning. */
     private static String below(String client, String written) {
-        String uniform = Keys.uniform(written);
-        return uniform.startsWith(Keys.uniform(client))
-                ? uniform.substring(Keys.uniform(client).length())
+        String uniform = RelaxedKeys.uniform(written);
+        return uniform.startsWith(RelaxedKeys.uniform(client))
+                ? uniform.substring(RelaxedKeys.uniform(client).length())
                 : "";
     }
 
@@ -194,7 +195,7 @@ final class SpringClients {
                         && !(hasSentinels && below(REDIS, written).equals("url")));
         refuseOthers("spring.redis.redisson.", address, written -> false);
         boolean isTls = sources.get(REDIS + "ssl.enabled")
-                .map(text -> Application.flag(text).equals("true"))
+                .map(text -> ApplicationSettings.flag(text).equals("true"))
                 .orElseGet(() -> sources.get(REDIS + "ssl.bundle").isPresent());
         String scheme = isTls ? "rediss" : "redis";
         Optional<String> master = sources.get(REDIS + "sentinel.master");
@@ -243,7 +244,7 @@ final class SpringClients {
 
     /** Participants have no setting for their database. */
     private String override() {
-        return start.equals("coordkit.participants.") ? "--uri" : "the variable " + Keys.variable(key);
+        return start.equals("coordkit.participants.") ? "--uri" : "the variable " + RelaxedKeys.variable(key);
     }
 
     private ConfigurationException unknown(String address, String cause) {

@@ -28,9 +28,9 @@ class NeverGuessTest {
         this.folder = folder;
     }
 
-    private Application read(String text, Map<String, String> variables, String... ignored) throws IOException {
+    private ApplicationSettings read(String text, Map<String, String> variables, String... ignored) throws IOException {
         Path file = Files.writeString(folder.resolve("application.properties"), text);
-        return Application.read(List.of(file), null, null, List.of(), List.of(ignored), variables);
+        return ApplicationSettings.read(List.of(file), null, null, List.of(), List.of(ignored), variables);
     }
 
     private void assertRefusedUntilIgnored(String text, Map<String, String> variables, String name) throws IOException {
@@ -77,7 +77,7 @@ class NeverGuessTest {
 
     @Test
     void remedyForADatabase_alsoNamesItsSchema() throws IOException {
-        Application application =
+        ApplicationSettings application =
                 read(DATABASE + "spring.datasource.testWhileIdle=true\nspring.datasource.jndi-name=other", Map.of());
 
         assertThatThrownBy(() -> application.part("locks"))
@@ -184,7 +184,7 @@ class NeverGuessTest {
 
     @Test
     void placeholderInUpperCase_meansNoKeyOfAFile() throws IOException {
-        Application application = read(REDIS + "shop.prefix=a\ncoordkit.key-prefix=${SHOP_PREFIX:b}", Map.of());
+        ApplicationSettings application = read(REDIS + "shop.prefix=a\ncoordkit.key-prefix=${SHOP_PREFIX:b}", Map.of());
 
         assertThat(application.part("locks").text("key-prefix")).contains("b");
     }

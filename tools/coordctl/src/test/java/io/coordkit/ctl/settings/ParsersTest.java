@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.internal.Durations;
+import io.coordkit.config.internal.DurationParser;
 import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,15 +36,15 @@ class ParsersTest {
                 .collect(Collectors.joining());
     }
 
-    private static Sources sources(Source only) {
-        return new Sources(List.of(only), List.of());
+    private static ConfigSources sources(ConfigSource only) {
+        return new ConfigSources(List.of(only), List.of());
     }
 
     @Test
     void everyKeyOfTheStarter_isKnown() throws IOException {
         assertThat(Files.readAllLines(KEYS_OF_THE_STARTER))
                 .filteredOn(line -> line.startsWith("coordkit.") && !line.contains("secret="))
-                .allMatch(line -> Keys.isKnown(line.replaceFirst("=.*", "")));
+                .allMatch(line -> RelaxedKeys.isKnown(line.replaceFirst("=.*", "")));
     }
 
     @Test
@@ -60,10 +60,12 @@ class ParsersTest {
             String camel = Pattern.compile("-(\\w)")
                     .matcher(key)
                     .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
-            assertThat(Keys.ofProperty(camel, List.of(key))).isEqualTo(key);
-            assertThat(Keys.ofProperty(key.replace('-', '_'), List.of(key))).isEqualTo(key);
-            assertThat(Keys.ofVariable(Keys.variable(key), List.of())).contains(key);
-            assertThat(Keys.ofVariable(Keys.variable(key.replace("-", "")), List.of(key)))
+            assertThat(RelaxedKeys.ofProperty(camel, List.of(key))).isEqualTo(key);
+            assertThat(RelaxedKeys.ofProperty(key.replace('-', '_'), List.of(key)))
+                    .isEqualTo(key);
+            assertThat(RelaxedKeys.ofVariable(RelaxedKeys.variable(key), List.of()))
+                    .contains(key);
+            assertThat(RelaxedKeys.ofVariable(RelaxedKeys.variable(key.replace("-", "")), List.of(key)))
                     .contains(key);
         });
     }
@@ -74,11 +76,12 @@ class ParsersTest {
             int minutes = random.nextInt(100_000);
             Duration time = Duration.ofMinutes(minutes);
             assertThat(List.of(minutes + "m", minutes * 60 + "S", time.toString(), "" + time.toMillis()))
-                    .allSatisfy(text -> assertThat(Durations.ofSetting(text)).contains(time));
+                    .allSatisfy(
+                            text -> assertThat(DurationParser.ofSetting(text)).contains(time));
             String other = text("9", "999999999", "d", "ms", "P", "T", "-", ".");
-            assertThat(catchThrowable(() -> Durations.ofSetting(other))).isNull();
+            assertThat(catchThrowable(() -> DurationParser.ofSetting(other))).isNull();
         }
-        assertThat(Durations.withUnit("30")).isEmpty();
+        assertThat(DurationParser.withUnit("30")).isEmpty();
     }
 
     @Test
@@ -94,11 +97,11 @@ class ParsersTest {
     void placeholder_givesTheValueOrElseItsDefault() {
         for (int i = 0; i < ROUNDS; i++) {
             String value = text("a", ":", "/", "{b}", "$ ", "=");
-            Sources sources = sources(Source.shared("variable", Map.of("MY_NAME", value), true));
+            ConfigSources sources = sources(ConfigSource.shared("variable", Map.of("MY_NAME", value), true));
             assertThat(sources.resolve("key", "<${my.name:x}|${none:" + value + "}|\\${kept}>"))
                     .isEqualTo("<" + value + "|" + value + "|${kept}>");
         }
-        Sources circle = sources(Source.of("file", Map.of("a", "${b}", "b", "${a}")));
+        ConfigSources circle = sources(ConfigSource.of("file", Map.of("a", "${b}", "b", "${a}")));
         assertThatThrownBy(() -> circle.get("a")).hasMessageContaining("circle");
     }
 
@@ -114,12 +117,16 @@ class ParsersTest {
                     text("optional:", "file:", "classpath:", "none/", "*", "a", ".", "[", "[.yml]", ";", "\0");
             Stream.<Runnable>of(
                             () -> YamlDocuments.parse("file", yaml),
-                            () -> sources(Source.of("file", Map.of("a", value))).get("a"),
+                            () -> sources(ConfigSource.of("file", Map.of("a", value)))
+                                    .get("a"),
                             () -> ProfileExpression.matches(profiles, List.of("a")),
-                            () -> Application.read(List.of(), null, null, List.of(), List.of(), Map.of(name, "x"))
+                            () -> ApplicationSettings.read(
+                                            List.of(), null, null, List.of(), List.of(), Map.of(name, "x"))
                                     .part("ids"),
-                            () -> Overrides.of(Map.of(), Map.of("SPRING_APPLICATION_JSON", "{" + yaml), Set.of()),
-                            () -> new Locations(List.of(), List.of("a"), Set.of()).find(location, null, List.of("b")))
+                            () -> OverridingSources.of(
+                                    Map.of(), Map.of("SPRING_APPLICATION_JSON", "{" + yaml), Set.of()),
+                            () -> new ConfigLocations(List.of(), List.of("a"), Set.of())
+                                    .find(location, null, List.of("b")))
                     .map(parser -> catchThrowable(parser::run))
                     .filter(failure -> failure != null)
                     .forEach(failure -> assertThat(failure).isInstanceOf(ConfigurationException.class));

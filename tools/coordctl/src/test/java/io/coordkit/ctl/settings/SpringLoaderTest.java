@@ -59,7 +59,7 @@ class SpringLoaderTest {
             Path home = layout(folder.resolve("r" + i), List.of());
             Map<String, String> variables = variables(home);
             StandardEnvironment spring = spring(home, variables);
-            Application application = read(home, variables);
+            ApplicationSettings application = read(home, variables);
 
             for (String key : KEYS) {
                 assertThat(application.property(key))
@@ -76,7 +76,7 @@ class SpringLoaderTest {
             Path home = layout(folder.resolve("r" + i), NEARBY);
             Map<String, String> variables = Map.of("SPRING_PROFILES_ACTIVE", pick("prod", "eu,prod"));
             StandardEnvironment spring = spring(home, variables);
-            Application application = read(home, variables);
+            ApplicationSettings application = read(home, variables);
 
             for (String key : KEYS) {
                 try {
@@ -92,8 +92,9 @@ class SpringLoaderTest {
         assertThat(refused).isBetween(1, ROUNDS * KEYS.size() - 1);
     }
 
-    private static Application read(Path home, Map<String, String> variables) {
-        return Application.read(List.of(home.resolve("application.yml")), null, null, List.of(), List.of(), variables);
+    private static ApplicationSettings read(Path home, Map<String, String> variables) {
+        return ApplicationSettings.read(
+                List.of(home.resolve("application.yml")), null, null, List.of(), List.of(), variables);
     }
 
     private static StandardEnvironment spring(Path home, Map<String, String> variables) {

@@ -3,7 +3,7 @@ package io.coordkit.txn.core.internal;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.NoConnectionException;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
@@ -30,7 +30,7 @@ public final class GuardedCalls {
     private static final Duration MAX_TURN_WAIT = Duration.ofSeconds(1);
 
     /** Business logic may have wrapped the exception of the database, so every exception is checked. */
-    public static final Repeats AFTER_CONTENTION = new Repeats(RETRY_TIME, 1, SqlErrors::isContention);
+    public static final SqlRetryPolicy AFTER_CONTENTION = new SqlRetryPolicy(RETRY_TIME, 1, SqlErrors::isContention);
 
     /**
      * A longer lock timeout of the database causes a warning, because coordinators wait only 5 s for an answer by

@@ -1,10 +1,10 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.FairShares;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Shares;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
- * {@link Shares} of the threads. A repeat of a call that still runs or waits gets the same answer, and takes no thread.
+ * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and takes no thread.
  * Thread-safe.
  */
 public final class ParticipantWorkers {
@@ -51,7 +51,7 @@ public final class ParticipantWorkers {
     /**
      * The default for calls that hold a connection. Calls that wait for a locked row must leave some to other parts.
      */
-    public static ShareLimit limitOn(Lane database) {
+    public static ShareLimit limitOn(SqlExecutor database) {
         int room = database.poolSize()
                 .map(size -> Math.max(2, size - (size > 4 ? 2 : 1)))
                 .orElse(DEFAULT_THREADS);

@@ -1,7 +1,7 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.internal.FairShares;
 import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Shares;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * that ends a branch waits for as long as it takes. Immutable.
  *
  * @param call names the call in messages
- * @param kind the calls of one kind have one of the {@link Shares}
+ * @param kind the calls of one kind have one of the {@link FairShares}
  * @param key equal for the repeats of a call
  * @param undoes the key of the try or the action that this call undoes
  */
@@ -64,7 +64,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
     /** A try waits for half of the time until its deadline. The other half is for its work, and for later tries. */
     public static Duration maxWait(BranchCall call, Instant now) {
         if (!isNewWork(call)) {
-            return Shares.NO_LIMIT;
+            return FairShares.NO_LIMIT;
         }
         Duration left = Collections.min(List.of(Duration.between(now, call.deadline()), TxnProposal.MAX_TIMEOUT));
         return left.isNegative() ? WAIT_WITHOUT_CLOCK : Duration.ofMillis(left.toMillis() / 2);
@@ -86,14 +86,18 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
     public static QueuedCall compensation(SagaCall call) {
         QueuedCall action = action(call);
         return new QueuedCall(
-                call, new Undo(action.kind), new Undo(action.key), Optional.of(action.key), Shares.NO_LIMIT);
+                call, new Undo(action.kind), new Undo(action.key), Optional.of(action.key), FairShares.NO_LIMIT);
     }
 
     private record Undo(Object action) {}
 
     public static QueuedCall forgetting(List<String> runs) {
         return new QueuedCall(
-                "The end of " + runs.size() + " sagas", "forget", Set.copyOf(runs), Optional.empty(), Shares.NO_LIMIT);
+                "The end of " + runs.size() + " sagas",
+                "forget",
+                Set.copyOf(runs),
+                Optional.empty(),
+                FairShares.NO_LIMIT);
     }
 
     /**
@@ -117,7 +121,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
     /** Refuses a try, so that its caller hears "busy" at once. Every other call fails, and is repeated. */
     TryReply turnAway() {
         if (call instanceof BranchCall branch && isNewWork(branch)) {
-            return TryReply.of(Conflicts.overload(branch));
+            return TryReply.of(ConflictRefusals.overload(branch));
         }
         throw new ParticipantBusyException(call + ": the participant is busy, and too many calls are waiting", null);
     }

@@ -36,7 +36,7 @@ public final class TryLocks implements AutoCloseable {
     /** The kind of work that computes the names of the locks. That is code of the application, and may block. */
     private static final String NAMING = "naming";
 
-    private final Locking locking;
+    private final TryLockOptions locking;
     private final SharedPool waiters;
     private final Set<Thread> acquiring = ConcurrentHashMap.newKeySet();
 
@@ -60,7 +60,7 @@ public final class TryLocks implements AutoCloseable {
      * @param steps how many steps the participant runs at the same time
      * @param nanos a monotonic clock
      */
-    public TryLocks(Locking locking, Threads threads, int steps, LongSupplier nanos) {
+    public TryLocks(TryLockOptions locking, Threads threads, int steps, LongSupplier nanos) {
         this.locking = locking;
         this.waiters = new SharedPool(threads, "coordkit-participant-locks", ShareLimit.exactly((int)
                 Math.min(MAX_WAITERS, (long) WAITERS_PER_STEP * steps)));
@@ -108,7 +108,7 @@ public final class TryLocks implements AutoCloseable {
 
         CompletableFuture<TryReply> reply = hasTurn.thenCompose(mayRun -> {
             try {
-                return mayRun ? work.get() : CompletableFuture.completedStage(TryReply.of(Locking.crowded()));
+                return mayRun ? work.get() : CompletableFuture.completedStage(TryReply.of(TryLockOptions.crowded()));
             } catch (RefusedException e) {
                 return CompletableFuture.completedStage(TryReply.of(e.toReply()));
             }

@@ -1,6 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
-import io.coordkit.redis.internal.Pace;
+import io.coordkit.redis.internal.ActionThrottle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +25,8 @@ final class RedissonReconnects {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
     private final RedissonClient client;
-    private final Pace reconnects = new Pace();
-    private final Pace checks = new Pace();
+    private final ActionThrottle reconnects = new ActionThrottle();
+    private final ActionThrottle checks = new ActionThrottle();
 
     RedissonReconnects(RedissonClient client) {
         this.client = client;

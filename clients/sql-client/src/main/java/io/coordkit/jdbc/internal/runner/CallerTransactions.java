@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
@@ -17,7 +17,7 @@ import javax.sql.DataSource;
  */
 public final class CallerTransactions {
     private final UserCodeRunner runner;
-    private final Framework framework;
+    private final ApplicationFramework framework;
     private final DataSource source;
     private final Dialect dialect;
 
@@ -84,7 +84,7 @@ public final class CallerTransactions {
         framework.requireNotEnded(
                 source, owner.map(local -> local.sql().connection()).orElse(connection));
         if (owner.filter(local -> local.end().isOver()).isPresent()) {
-            throw new IllegalStateException(Framework.ENDED);
+            throw new IllegalStateException(ApplicationFramework.ENDED);
         }
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(

@@ -4,7 +4,7 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
 import io.coordkit.jdbc.internal.LimitedStatements;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlSession;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -44,7 +44,7 @@ public final class LocalTransaction {
         T run(Connection lent) throws SQLException;
     }
 
-    /** @param sql a {@link Session}, an {@link AdoptedConnection}, or plain statements in the caller's own transaction */
+    /** @param sql a {@link SqlSession}, an {@link AdoptedConnection}, or plain statements in the caller's own transaction */
     LocalTransaction(Statements sql, String name) {
         this.sql = sql;
         this.blocker = new CommitBlocker(sql.connection(), name, inDoubt -> {
@@ -78,7 +78,7 @@ public final class LocalTransaction {
 
     /** Whether all statements of this transaction pass Coordkit. */
     public boolean seesAllStatements() {
-        return sql instanceof Session;
+        return sql instanceof SqlSession;
     }
 
     /** Allows statements such as DDL on MySQL, until Coordkit writes its first row through {@link CallerTransactions}. */
@@ -202,7 +202,7 @@ public final class LocalTransaction {
 
     /** Commits or rolls back, if that is the name of the connection's method and the end is allowed. Returns whether. */
     boolean endsBy(String method) throws SQLException {
-        if (!end.isAllowed() || !(sql instanceof Session session)) {
+        if (!end.isAllowed() || !(sql instanceof SqlSession session)) {
             return false;
         }
         switch (method) {

@@ -1,11 +1,11 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.Framework;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One call of {@link UserCodeRunner#run}, which the framework drives. Not thread-safe. */
-final class NewTransaction<T extends @Nullable Object> implements Framework.Transaction {
+final class NewTransaction<T extends @Nullable Object> implements ApplicationFramework.Transaction {
     private static final Logger log = LoggerFactory.getLogger(UserCodeRunner.class);
 
     private final UserCodeRunner runner;
@@ -49,8 +49,8 @@ final class NewTransaction<T extends @Nullable Object> implements Framework.Tran
     }
 
     @Override
-    public void onLentConnection(Framework.Use use) throws SQLException {
-        Lane.Work<Boolean> transaction = session -> takesShortcut(session)
+    public void onLentConnection(ApplicationFramework.Use use) throws SQLException {
+        SqlExecutor.Work<Boolean> transaction = session -> takesShortcut(session)
                 || session.inTransactionOfUser(
                         work.setting(),
                         () -> untilEnded(() -> {
@@ -58,20 +58,20 @@ final class NewTransaction<T extends @Nullable Object> implements Framework.Tran
                             return true;
                         }));
         if (runner.framework.borrowsAsCaller()) {
-            runner.lane.onceAsCaller(transaction);
+            runner.executor.onceAsCaller(transaction);
         } else {
-            runner.lane.once(transaction);
+            runner.executor.once(transaction);
         }
     }
 
     @Override
     public void onFrameworkConnection(Statements.Call<?> transaction) throws SQLException {
-        if (work.shortcut().isEmpty() || !runner.lane.once(this::takesShortcut)) {
+        if (work.shortcut().isEmpty() || !runner.executor.once(this::takesShortcut)) {
             untilEnded(transaction);
         }
     }
 
-    private boolean takesShortcut(Session session) throws SQLException {
+    private boolean takesShortcut(SqlSession session) throws SQLException {
         var shortcut = work.shortcut();
         result = shortcut.isPresent() ? shortcut.get().run(session).orElse(null) : null;
         return result != null;
@@ -106,13 +106,13 @@ final class NewTransaction<T extends @Nullable Object> implements Framework.Tran
             local().end().rethrowFailure();
         }
         if (adopted != null) {
-            adopted.explainTimeout(reported, runner.lane);
+            adopted.explainTimeout(reported, runner.executor);
         }
     }
 
     @Override
     public Connection adopt(Connection ofFramework) throws SQLException {
-        AdoptedConnection limited = runner.lane.adopt(ofFramework);
+        AdoptedConnection limited = runner.executor.adopt(ofFramework);
         adopted = limited;
         if (!work.setting().set().isEmpty()) {
             limited.execute(work.setting().set());
@@ -180,7 +180,7 @@ final class NewTransaction<T extends @Nullable Object> implements Framework.Tran
 
     @Override
     public boolean needsSpareConnection() {
-        return runner.lane.isPoolExhausted() && runner.lane.isIndependent();
+        return runner.executor.isPoolExhausted() && runner.executor.isIndependent();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlSession;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +58,7 @@ final class TransactionEnd {
     }
 
     /** @param check throws if the transaction must not commit */
-    void commit(Session session, CommitBlocker.Check check) throws SQLException {
+    void commit(SqlSession session, CommitBlocker.Check check) throws SQLException {
         if (isOver) { // a listener commits its own late writes
             session.commit();
             return;
@@ -82,7 +82,7 @@ final class TransactionEnd {
         }
     }
 
-    void rollback(Session session) {
+    void rollback(SqlSession session) {
         session.rollback();
         isOver = true;
     }

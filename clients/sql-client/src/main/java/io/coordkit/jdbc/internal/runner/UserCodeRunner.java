@@ -1,10 +1,10 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.sql.Setting;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.jspecify.annotations.NonNull;
@@ -27,17 +27,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UserCodeRunner {
     final SqlClient client;
-    final Framework framework;
-    final Lane lane;
+    final ApplicationFramework framework;
+    final SqlExecutor executor;
 
     /** The transaction of this thread, if no framework manages it. */
     @SuppressWarnings("ThreadLocalUsage") // each runner has its own database, and so its own transactions
     final ThreadLocal<@Nullable LocalTransaction> unmanaged = new ThreadLocal<>();
 
-    public UserCodeRunner(SqlClient client, Framework framework) {
+    public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
         this.client = client;
         this.framework = framework;
-        this.lane = client.lane(Lane.Use.USER_CODE, Limits.MINUTE);
+        this.executor = client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE);
     }
 
     /** Coordkit's statements, and the application's code between them. */
@@ -46,13 +46,13 @@ public final class UserCodeRunner {
         T run(LocalTransaction local) throws SQLException;
 
         /** Returns a query that runs before the transaction. If it has a result, no transaction is needed. */
-        default Optional<Lane.Work<Optional<@NonNull T>>> shortcut() {
+        default Optional<SqlExecutor.Work<Optional<@NonNull T>>> shortcut() {
             return Optional.empty();
         }
 
         /** Returns a setting that applies until the transaction has ended. */
-        default Setting setting() {
-            return Setting.NONE;
+        default StatementSetting setting() {
+            return StatementSetting.NONE;
         }
     }
 
@@ -65,20 +65,20 @@ public final class UserCodeRunner {
         return new NewTransaction<>(this, name, work).run();
     }
 
-    /** The lane of the transactions, for statements that may use the same spare connection. */
-    public Lane lane() {
-        return lane;
+    /** The executor of the transactions, for statements that may use the same spare connection. */
+    public SqlExecutor executor() {
+        return executor;
     }
 
-    /** Starts to keep a spare connection; see {@link Lane#reserve}. */
+    /** Starts to keep a spare connection; see {@link SqlExecutor#reserve}. */
     public void reserve() {
         if (!framework.borrowsAsCaller()) {
-            lane.reserve();
+            executor.reserve();
         }
     }
 
     /** Returns the spare connection. */
     public void release() {
-        lane.release();
+        executor.release();
     }
 }

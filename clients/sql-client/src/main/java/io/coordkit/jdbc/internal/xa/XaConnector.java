@@ -1,9 +1,9 @@
 package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements.Call;
-import io.coordkit.jdbc.internal.Overruns;
+import io.coordkit.jdbc.internal.StatementWatchdog;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,8 +23,8 @@ public final class XaConnector {
     private final XADataSource source;
     private final Duration answerLimit;
     private final Threads threads = Threads.ofOpener();
-    private final Overruns overruns = new Overruns(threads);
-    private volatile Setting ownWrites = Setting.NONE;
+    private final StatementWatchdog watchdog = new StatementWatchdog(threads);
+    private volatile StatementSetting ownWrites = StatementSetting.NONE;
 
     /**
      * Does not connect yet.
@@ -54,7 +54,7 @@ public final class XaConnector {
         return bounded(
                 answerLimit,
                 () -> {
-                    try (XaSession session = XaSession.open(source, answerLimit, overruns)) {
+                    try (XaSession session = XaSession.open(source, answerLimit, watchdog)) {
                         check(session);
                         return work.run(forOwnStatements(session));
                     }
@@ -85,7 +85,7 @@ public final class XaConnector {
     }
 
     private XaSession forOwnStatements(XaSession session) throws SQLException {
-        if (!ownWrites.equals(Setting.NONE)) {
+        if (!ownWrites.equals(StatementSetting.NONE)) {
             session.execute(ownWrites.set());
         }
         return session;
@@ -100,7 +100,7 @@ public final class XaConnector {
     }
 
     private <T> T open(Work<T> setUp) throws SQLException {
-        XaSession session = XaSession.open(source, answerLimit, overruns);
+        XaSession session = XaSession.open(source, answerLimit, watchdog);
         try {
             return setUp.run(session);
         } catch (SQLException | RuntimeException e) {

@@ -2,7 +2,7 @@ package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.jdbc.internal.LimitedStatements;
-import io.coordkit.jdbc.internal.Overruns;
+import io.coordkit.jdbc.internal.StatementWatchdog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -22,18 +22,22 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
 
     private final XAConnection physical;
     private final XAResource xa;
-    private final Overruns overruns;
+    private final StatementWatchdog watchdog;
     private final int answerMillis;
     private final boolean sourceHasLimit;
     private volatile boolean isBroken;
 
     private XaSession(
-            XAConnection physical, Connection connection, Duration limit, boolean sourceHasLimit, Overruns overruns)
+            XAConnection physical,
+            Connection connection,
+            Duration limit,
+            boolean sourceHasLimit,
+            StatementWatchdog watchdog)
             throws SQLException {
         super(connection, Dialect.of(connection), limit);
         this.physical = physical;
         this.xa = physical.getXAResource();
-        this.overruns = overruns;
+        this.watchdog = watchdog;
         this.answerMillis = Math.toIntExact(limit.toMillis());
         this.sourceHasLimit = sourceHasLimit;
     }
@@ -43,7 +47,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
      *
      * @param answerLimit how long the connection waits for an answer, unless its data source sets a limit
      */
-    static XaSession open(XADataSource source, Duration answerLimit, Overruns overruns) throws SQLException {
+    static XaSession open(XADataSource source, Duration answerLimit, StatementWatchdog watchdog) throws SQLException {
         XAConnection physical = source.getXAConnection();
         try {
             Connection connection = physical.getConnection();
@@ -52,7 +56,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
                 connection.setNetworkTimeout(Runnable::run, Math.toIntExact(answerLimit.toMillis()));
             }
             Duration limit = ofSource == 0 ? answerLimit : Duration.ofMillis(ofSource);
-            XaSession session = new XaSession(physical, connection, limit, ofSource != 0, overruns);
+            XaSession session = new XaSession(physical, connection, limit, ofSource != 0, watchdog);
             if (!connection.getAutoCommit()) {
                 session.dialect().endAbandonedTransaction(connection); // switching auto-commit on would commit it
                 connection.setAutoCommit(true);
@@ -98,11 +102,11 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
-        overruns.watch(this);
+        watchdog.watch(this);
         try {
             return super.run(statement, call);
         } finally {
-            overruns.forget(this);
+            watchdog.forget(this);
         }
     }
 

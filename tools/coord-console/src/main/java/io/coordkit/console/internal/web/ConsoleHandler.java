@@ -1,10 +1,10 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.console.internal.Detail;
-import io.coordkit.console.internal.Identity;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
+import io.coordkit.console.internal.ApplicationIdentity;
+import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,16 +26,17 @@ public final class ConsoleHandler {
     private static final int PAGE_ROWS = 50;
 
     private final Map<String, SectionCalls> sections = new LinkedHashMap<>();
-    private final Identity identity;
+    private final ApplicationIdentity identity;
     private final boolean isReadOnly;
 
     /** @param threads those on which the sections are called */
-    public ConsoleHandler(Identity identity, List<? extends Section> sections, boolean isReadOnly, Threads threads) {
+    public ConsoleHandler(
+            ApplicationIdentity identity, List<? extends Section> sections, boolean isReadOnly, Threads threads) {
         this(identity, sections, isReadOnly, threads, STORE_LIMIT);
     }
 
     ConsoleHandler(
-            Identity identity,
+            ApplicationIdentity identity,
             List<? extends Section> sections,
             boolean isReadOnly,
             Threads threads,
@@ -52,48 +53,48 @@ public final class ConsoleHandler {
     }
 
     /** Returns the answer. Blocks for less than a minute after the body has arrived. */
-    public Answer handle(Request request) {
+    public ConsoleResponse handle(ConsoleRequest request) {
         try {
             String method = request.path().equals(API + "act") ? "POST" : "GET";
             if (!request.method().equals(method)) {
-                throw new Refusal(405, "The method must be " + method);
+                throw new RefusedRequestException(405, "The method must be " + method);
             }
             if (!request.path().startsWith(API)) {
                 return PageFiles.get(request.path());
             }
             RequestChecks.requireOwnPage(request);
-            return Answer.json(200, data(request, RequestChecks.parameters(request)));
-        } catch (Refusal refusal) {
+            return ConsoleResponse.json(200, data(request, RequestChecks.parameters(request)));
+        } catch (RefusedRequestException refusal) {
             return refusal.answer();
         }
     }
 
-    private Map<String, Object> data(Request request, Map<String, String> parameters) {
+    private Map<String, Object> data(ConsoleRequest request, Map<String, String> parameters) {
         return switch (request.path().substring(API.length())) {
             case "console" -> console(request);
-            case "stores" -> Views.stores(identity);
+            case "stores" -> JsonViews.stores(identity);
             case "attention" -> attention(section(parameters));
             case "rows" -> rows(section(parameters), parameters);
             case "row" -> row(section(parameters), parameters.getOrDefault("key", ""));
             case "act" -> act(section(parameters), request);
-            default -> throw new Refusal(404, "The console has no such path");
+            default -> throw new RefusedRequestException(404, "The console has no such path");
         };
     }
 
     private SectionCalls section(Map<String, String> parameters) {
         SectionCalls calls = sections.get(parameters.getOrDefault("section", ""));
         if (calls == null) {
-            throw new Refusal(404, "The section must be one of " + sections.keySet());
+            throw new RefusedRequestException(404, "The section must be one of " + sections.keySet());
         }
         return calls;
     }
 
-    private Map<String, Object> console(Request request) {
+    private Map<String, Object> console(ConsoleRequest request) {
         List<Map<String, Object>> views = sections.entrySet().stream()
-                .map(entry -> Views.section(entry.getKey(), entry.getValue().section()))
+                .map(entry -> JsonViews.section(entry.getKey(), entry.getValue().section()))
                 .toList();
         return Map.of(
-                "application", Views.text(identity.application()),
+                "application", JsonViews.text(identity.application()),
                 "process", identity.process(),
                 "sections", views,
                 "readOnly", isReadOnly,
@@ -103,34 +104,35 @@ public final class ConsoleHandler {
     }
 
     private static Map<String, Object> attention(SectionCalls calls) {
-        return Views.trouble(calls.call(calls.section()::trouble));
+        return JsonViews.attention(calls.call(calls.section()::attention));
     }
 
     private static Map<String, Object> rows(SectionCalls calls, Map<String, String> parameters) {
         Map<String, String> filters = new HashMap<>();
-        filters.put(Query.CAUSE, parameters.getOrDefault("filter." + Query.CAUSE, ""));
+        filters.put(SectionQuery.CAUSE, parameters.getOrDefault("filter." + SectionQuery.CAUSE, ""));
         for (Section.Filter filter : calls.section().filters()) {
             String value = parameters.getOrDefault("filter." + filter.name(), "");
             if (!value.isEmpty()) {
                 filters.put(filter.name(), value);
             }
         }
-        int limit = parameters.containsKey("many") ? Query.MOST_ROWS : PAGE_ROWS;
-        Query query = new Query(filters, parameters.getOrDefault("after", ""), limit);
-        Page page = calls.call(() -> calls.section().list(query));
-        return Map.of("rows", Views.rows(calls.section(), page.rows()), "next", page.next());
+        int limit = parameters.containsKey("many") ? SectionQuery.MOST_ROWS : PAGE_ROWS;
+        SectionQuery query = new SectionQuery(filters, parameters.getOrDefault("after", ""), limit);
+        SectionPage page = calls.call(() -> calls.section().list(query));
+        return Map.of("rows", JsonViews.rows(calls.section(), page.rows()), "next", page.next());
     }
 
     private static Map<String, Object> row(SectionCalls calls, String key) {
-        Detail detail = calls.call(() -> calls.section().show(key))
-                .orElseThrow(() -> new Refusal(404, "The store has no such item. It may have ended"));
-        return Views.detail(calls.section(), detail);
+        ItemDetail detail = calls.call(() -> calls.section().show(key))
+                .orElseThrow(() -> new RefusedRequestException(404, "The store has no such item. It may have ended"));
+        return JsonViews.detail(calls.section(), detail);
     }
 
-    private Map<String, Object> act(SectionCalls calls, Request request) {
+    private Map<String, Object> act(SectionCalls calls, ConsoleRequest request) {
         if (isReadOnly) {
-            throw new Refusal(403, "This console is read-only. Use coordctl, or start the console with actions");
+            throw new RefusedRequestException(
+                    403, "This console is read-only. Use coordctl, or start the console with actions");
         }
-        return Actions.carryOut(calls, RequestChecks.jsonBody(request), request.operator());
+        return ActionHandler.carryOut(calls, RequestChecks.jsonBody(request), request.operator());
     }
 }

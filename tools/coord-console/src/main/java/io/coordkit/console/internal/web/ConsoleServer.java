@@ -3,10 +3,10 @@ package io.coordkit.console.internal.web;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.coordkit.Coordkit;
-import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.TransferThreads;
@@ -67,7 +67,7 @@ public final class ConsoleServer implements AutoCloseable {
      * @throws IOException if the port is in use
      */
     public static ConsoleServer start(
-            Identity identity,
+            ApplicationIdentity identity,
             List<? extends Section> sections,
             int port,
             boolean isReadOnly,
@@ -79,13 +79,13 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     /** Serves the parts of a kit, also those that it opens later. */
-    public static ConsoleServer start(Identity identity, Coordkit kit, int port, boolean isReadOnly)
+    public static ConsoleServer start(ApplicationIdentity identity, Coordkit kit, int port, boolean isReadOnly)
             throws IOException {
         record Shown(int parts, ConsoleHandler handler) {}
         Threads threads = Threads.ofOpener();
         Supplier<Shown> look = () -> new Shown(
                 kit.openParts().size(),
-                new ConsoleHandler(identity, Sections.of(LiveParts.of(kit)), isReadOnly, threads));
+                new ConsoleHandler(identity, LiveSections.of(LiveParts.of(kit)), isReadOnly, threads));
         AtomicReference<Shown> shown = new AtomicReference<>(look.get());
         Supplier<ConsoleHandler> handler =
                 () -> shown.updateAndGet(last -> last.parts() == kit.openParts().size() ? last : look.get())
@@ -120,7 +120,7 @@ public final class ConsoleServer implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Answer answer = answer(exchange);
+            ConsoleResponse answer = answer(exchange);
             answer.headers().forEach(exchange.getResponseHeaders()::set);
             if (exchange.getRequestMethod().equals("HEAD")) {
                 exchange.sendResponseHeaders(answer.status(), -1);
@@ -133,10 +133,10 @@ public final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    private Answer answer(HttpExchange exchange) {
+    private ConsoleResponse answer(HttpExchange exchange) {
         URI uri = exchange.getRequestURI();
         String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
-        Request request = new Request(
+        ConsoleRequest request = new ConsoleRequest(
                 exchange.getRequestMethod(),
                 uri.getRawPath().replaceFirst("^/", ""),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""),
@@ -147,20 +147,20 @@ public final class ConsoleServer implements AutoCloseable {
                 operator,
                 Map.of());
         if (!LOCAL_HOST.matcher(host).matches()) {
-            return Answer.error(
+            return ConsoleResponse.error(
                     403,
                     "The header Host must be 127.0.0.1 or localhost. A proxy must send its own name in the header"
                             + " X-Forwarded-Host, and not in Host");
         }
         if (request.path().startsWith(ConsoleHandler.API) && !hasToken(request)) {
-            return Answer.error(
+            return ConsoleResponse.error(
                     403, "The token is missing or outdated. Open the whole address that the console gave at its start");
         }
         return handler.get().handle(request);
     }
 
     /** Scripts may send the token as a bearer token. */
-    private boolean hasToken(Request request) {
+    private boolean hasToken(ConsoleRequest request) {
         return access.admits("Bearer " + request.header("X-Coordkit-Token"))
                 || access.admits(request.header("Authorization"));
     }

@@ -57,7 +57,7 @@ final class Json {
     /**
      * Reads one object that consists of strings, arrays and objects.
      *
-     * @throws Refusal if the bytes are anything else
+     * @throws RefusedRequestException if the bytes are anything else
      */
     static Map<?, ?> read(byte[] bytes) {
         try (JsonParser json = FACTORY.createParser(bytes)) {
@@ -94,7 +94,8 @@ final class Json {
         throw malformed();
     }
 
-    private static Refusal malformed() {
-        return new Refusal(400, "The body must be one JSON object whose values are strings, or lists of such objects");
+    private static RefusedRequestException malformed() {
+        return new RefusedRequestException(
+                400, "The body must be one JSON object whose values are strings, or lists of such objects");
     }
 }

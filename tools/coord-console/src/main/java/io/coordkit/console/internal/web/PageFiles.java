@@ -18,18 +18,18 @@ final class PageFiles {
 
     private PageFiles() {}
 
-    static Answer get(String path) {
+    static ConsoleResponse get(String path) {
         Matcher name = NAME.matcher(path.isEmpty() ? "index.html" : path);
         String type = name.matches() ? TYPES.get(name.group(1)) : null;
         if (type != null) {
             try (InputStream file = PageFiles.class.getResourceAsStream("page/" + name.group())) {
                 if (file != null) {
-                    return new Answer(200, type, file.readAllBytes());
+                    return new ConsoleResponse(200, type, file.readAllBytes());
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        throw new Refusal(404, "The console has no such file");
+        throw new RefusedRequestException(404, "The console has no such file");
     }
 }

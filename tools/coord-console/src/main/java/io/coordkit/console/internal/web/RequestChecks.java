@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Refuses requests of other pages, and input beyond the limits. Each method throws a {@link Refusal}. */
+/** Refuses requests of other pages, and input beyond the limits. Each method throws a {@link RefusedRequestException}. */
 final class RequestChecks {
     static final int LONGEST_BODY = 256 * 1024;
     static final int LONGEST_QUERY = 16 * 1024;
@@ -20,7 +20,7 @@ final class RequestChecks {
      * proxy that changes the host. Browsers send this header only over HTTPS and to loopback addresses. Otherwise, the
      * origin must be the host.
      */
-    static void requireOwnPage(Request request) {
+    static void requireOwnPage(ConsoleRequest request) {
         String site = request.header("Sec-Fetch-Site");
         String origin = request.header("Origin");
         boolean isOwn;
@@ -32,7 +32,7 @@ final class RequestChecks {
             isOwn = site.equals("same-origin");
         }
         if (!isOwn) {
-            throw new Refusal(
+            throw new RefusedRequestException(
                     403,
                     "The header Origin does not name the console's own page. Behind a proxy, use HTTPS, or forward"
                             + " the proxy's host as in docs/production/console.md");
@@ -43,9 +43,9 @@ final class RequestChecks {
         return host.toLowerCase(Locale.ROOT).replaceFirst(":(80|443)$", "");
     }
 
-    static Map<String, String> parameters(Request request) {
+    static Map<String, String> parameters(ConsoleRequest request) {
         if (request.query().length() > LONGEST_QUERY) {
-            throw new Refusal(414, "The query must have at most " + LONGEST_QUERY + " characters");
+            throw new RefusedRequestException(414, "The query must have at most " + LONGEST_QUERY + " characters");
         }
         Map<String, String> parameters = new HashMap<>();
         try {
@@ -56,27 +56,27 @@ final class RequestChecks {
                 }
             }
         } catch (IllegalArgumentException e) {
-            throw new Refusal(400, "The query has a malformed percent escape");
+            throw new RefusedRequestException(400, "The query has a malformed percent escape");
         }
         return parameters;
     }
 
     /** A form of another page cannot send JSON as its type. */
-    static Map<?, ?> jsonBody(Request request) {
+    static Map<?, ?> jsonBody(ConsoleRequest request) {
         if (!request.header("Content-Type").toLowerCase(Locale.ROOT).matches("application/json\\s*(;.*)?")) {
-            throw new Refusal(415, "The header Content-Type must be application/json");
+            throw new RefusedRequestException(415, "The header Content-Type must be application/json");
         }
         if (!request.header("Content-Encoding").isEmpty()) {
-            throw new Refusal(415, "The body must not be compressed");
+            throw new RefusedRequestException(415, "The body must not be compressed");
         }
         try {
             byte[] body = request.body().readNBytes(LONGEST_BODY + 1);
             if (body.length > LONGEST_BODY) {
-                throw new Refusal(413, "The body must have at most " + LONGEST_BODY + " bytes");
+                throw new RefusedRequestException(413, "The body must have at most " + LONGEST_BODY + " bytes");
             }
             return Json.read(body);
         } catch (IOException e) {
-            throw new Refusal(400, "The body ended early");
+            throw new RefusedRequestException(400, "The body ended early");
         }
     }
 }

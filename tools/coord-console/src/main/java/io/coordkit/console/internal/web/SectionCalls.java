@@ -3,7 +3,7 @@ package io.coordkit.console.internal.web;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.Section;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.Secrets;
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
 import java.util.Objects;
@@ -43,22 +43,22 @@ final class SectionCalls {
     /**
      * Returns the result of the work.
      *
-     * @throws Refusal if the work fails or takes too long. It may then still be running
+     * @throws RefusedRequestException if the work fails or takes too long. It may then still be running
      */
     <T> T call(Callable<T> work) {
         Future<T> result;
         try {
             result = pool.submit(work);
         } catch (RejectedExecutionException e) {
-            throw new Refusal(503, "The store has not answered earlier requests yet. Try again later");
+            throw new RefusedRequestException(503, "The store has not answered earlier requests yet. Try again later");
         }
         try {
             return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new Refusal(503, "The store did not answer within " + limit.toSeconds() + " s");
+            throw new RefusedRequestException(503, "The store did not answer within " + limit.toSeconds() + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Refusal(503, "The server has ended the request");
+            throw new RefusedRequestException(503, "The server has ended the request");
         } catch (ExecutionException e) {
             throw refusal(Objects.requireNonNullElse(e.getCause(), e));
         } finally {
@@ -66,15 +66,15 @@ final class SectionCalls {
         }
     }
 
-    private Refusal refusal(Throwable failure) {
-        String message = LogText.brief(Secrets.hide(failure));
+    private RefusedRequestException refusal(Throwable failure) {
+        String message = LogText.brief(SecretMasking.hide(failure));
         if (failure instanceof IllegalArgumentException) {
-            return new Refusal(400, message);
+            return new RefusedRequestException(400, message);
         }
         if (failure instanceof CoordException) {
-            return new Refusal(503, String.valueOf(failure.getMessage()));
+            return new RefusedRequestException(503, String.valueOf(failure.getMessage()));
         }
-        log.warn("Console: a request for the section '{}' failed", section.name(), Secrets.hide(failure));
-        return new Refusal(500, message + ". The log has the details");
+        log.warn("Console: a request for the section '{}' failed", section.name(), SecretMasking.hide(failure));
+        return new RefusedRequestException(500, message + ". The log has the details");
     }
 }

@@ -3,17 +3,17 @@ package io.coordkit.console.internal.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.AttentionSummary;
+import io.coordkit.console.internal.AttentionSummary.Group;
 import io.coordkit.console.internal.LiveParts;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.MessageSection;
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Result;
-import io.coordkit.console.internal.Row;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
-import io.coordkit.console.internal.Trouble;
-import io.coordkit.console.internal.Trouble.Group;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.Servers;
@@ -45,37 +45,38 @@ class CausesTest {
     }
 
     private static Section section(Shop shop, String name) {
-        return Sections.of(LiveParts.of(shop.kit)).stream()
+        return LiveSections.of(LiveParts.of(shop.kit)).stream()
                 .filter(section -> section.name().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Also checks that the page can open the oldest item of each cause, and lists as many items as it has counted. */
-    private static Trouble assertCauses(Section section, long total, Tuple... causes) throws InterruptedException {
+    private static AttentionSummary assertCauses(Section section, long total, Tuple... causes)
+            throws InterruptedException {
         long start = System.nanoTime();
-        Trouble trouble = section.trouble();
+        AttentionSummary attention = section.attention();
         System.out.printf("Counted %d %s in %d ms%n", total, section.name(), (System.nanoTime() - start) / 1_000_000);
-        assertThat(trouble.groups())
+        assertThat(attention.groups())
                 .extracting(Group::cause, Group::count, Group::example)
                 .containsExactly(causes);
-        assertThat(trouble.count()).isEqualTo(total);
-        assertThat(trouble.groups().get(0).since()).isBefore(Instant.now().minus(Duration.ofSeconds(COPIES - 1)));
-        for (Group group : trouble.groups()) {
+        assertThat(attention.count()).isEqualTo(total);
+        assertThat(attention.groups().get(0).since()).isBefore(Instant.now().minus(Duration.ofSeconds(COPIES - 1)));
+        for (Group group : attention.groups()) {
             assertThat(section.show(group.example())).isPresent();
             if (group.count() < 10_000) {
                 assertThat(keys(section, group)).hasSize((int) group.count()).contains(group.example());
             }
         }
-        return trouble;
+        return attention;
     }
 
     private static List<String> keys(Section section, Group group) throws InterruptedException {
         List<String> keys = new ArrayList<>();
         String after = "";
         do {
-            Page page = section.list(new Query(group.filters(), after, Query.MOST_ROWS));
-            page.rows().stream().map(Row::key).forEach(keys::add);
+            SectionPage page = section.list(new SectionQuery(group.filters(), after, SectionQuery.MOST_ROWS));
+            page.rows().stream().map(SectionRow::key).forEach(keys::add);
             after = page.next();
         } while (!after.isEmpty());
         return keys;
@@ -100,7 +101,7 @@ class CausesTest {
             copies.ofSaga("saga-1");
             String oldestMail = copies.ofMessage(mail);
 
-            Trouble transactions = assertCauses(
+            AttentionSummary transactions = assertCauses(
                     section(shop, "transactions"),
                     MANY + 1,
                     tuple("Participant 'inventory' has not acknowledged the decision", MANY + 1, copies.oldest()),
@@ -114,7 +115,7 @@ class CausesTest {
                     MANY + 1,
                     tuple("Saga 'checkout': step 'pay' has failed", MANY, copies.oldest()),
                     tuple("Saga 'checkout': step 'ship' has failed", 1L, "saga-2"));
-            Trouble messages = assertCauses(
+            AttentionSummary messages = assertCauses(
                     section(shop, "messages"),
                     MANY + 1,
                     tuple("The delivery to 'mail' has failed", MANY, oldestMail),
@@ -131,11 +132,11 @@ class CausesTest {
         for (boolean isOutside : List.of(false, true)) {
             try (FailingBranch branch = new FailingBranch(database, isOutside, Operation.CONFIRM)) {
                 Section section = branch.section();
-                assertThat(section.trouble()).isEqualTo(Trouble.NONE);
+                assertThat(section.attention()).isEqualTo(AttentionSummary.NONE);
                 copies.ofBranch(isOutside ? "coordkit_tcc_outside" : "coordkit_tcc_guard", "order-1");
-                assertThat(section.act(new Order("stop", "order-1/1", "", "ada", "to check"))
+                assertThat(section.act(new ActionRequest("stop", "order-1/1", "", "ada", "to check"))
                                 .kind())
-                        .isEqualTo(Result.Kind.DONE);
+                        .isEqualTo(ActionResult.Kind.DONE);
 
                 assertCauses(
                         section,
@@ -155,7 +156,7 @@ class CausesTest {
             shop.order("order-1", "inventory");
             shop.order("order-2", "inventory", "payment");
 
-            assertThat(section(shop, "transactions").trouble().groups())
+            assertThat(section(shop, "transactions").attention().groups())
                     .extracting(Group::count, Group::example)
                     .containsExactly(tuple(2L, "order-1"), tuple(1L, "order-2"));
         }
@@ -173,7 +174,7 @@ class CausesTest {
                     (proxy, method, arguments) ->
                             method.invoke(shop.kit.outbox().admin(), arguments));
 
-            assertThat(new MessageSection(() -> wrapped).trouble().groups())
+            assertThat(new MessageSection(() -> wrapped).attention().groups())
                     .extracting(Group::count, Group::example)
                     .containsExactly(tuple(1_101L, oldest), tuple(1L, sms));
         }

@@ -17,8 +17,8 @@ class ConsoleHandlerTest {
     private static final Map<String, String> HEADERS =
             Map.of("Origin", "http://localhost", "Content-Type", "application/json");
 
-    private static Answer send(ConsoleHandler handler, String method, String path, String query, byte[] body) {
-        return handler.handle(new Request(
+    private static ConsoleResponse send(ConsoleHandler handler, String method, String path, String query, byte[] body) {
+        return handler.handle(new ConsoleRequest(
                 method, path, query, HEADERS::get, new ByteArrayInputStream(body), "localhost:80", "ada", Map.of()));
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.console.CoordConsole;
-import io.coordkit.console.internal.Order;
+import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.SagaSection;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.KeyGuarantee;
@@ -120,7 +120,7 @@ class ConsolePageTest extends InBrowser {
         close();
         drop();
         browser.await("#progress", "Done");
-        assertThat(parcels.done).containsExactly(new Order("drop", name, "v2", "ada", "lost"));
+        assertThat(parcels.done).containsExactly(new ActionRequest("drop", name, "v2", "ada", "lost"));
     }
 
     @Test
@@ -218,7 +218,7 @@ class ConsolePageTest extends InBrowser {
         click("#many button", "2 selected");
         browser.press("selected", Keys.ENTER);
         browser.await("#progress", "2 of 2 done");
-        assertThat(parcels.done).extracting(Order::key).containsExactly("p150", "p151");
+        assertThat(parcels.done).extracting(ActionRequest::key).containsExactly("p150", "p151");
         close();
 
         browser.await("#rows tr:first-child", "p152");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.console.internal.Order;
+import io.coordkit.console.internal.ActionRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -165,10 +165,10 @@ class ConsoleServerTest {
     void incompleteOrExcessiveRequests_areRefused() throws IOException {
         for (String body : List.of(
                 order("resend", " ", ITEM),
-                order("resend", "x".repeat(Actions.LONGEST_REASON + 1), ITEM),
+                order("resend", "x".repeat(ActionHandler.LONGEST_REASON + 1), ITEM),
                 order("resend", "why"),
                 order("resend", "why", ITEM, "{\"key\": \"p2\"}"),
-                order("resend", "why", String.join(",", Collections.nCopies(Actions.MOST_ITEMS + 1, ITEM))),
+                order("resend", "why", String.join(",", Collections.nCopies(ActionHandler.MOST_ITEMS + 1, ITEM))),
                 order("drop", "not safe for many", ITEM, ITEM),
                 order("unknown", "why", ITEM),
                 RESEND.replace("Ada", ""),
@@ -216,7 +216,7 @@ class ConsoleServerTest {
         try (ConsoleServer named = ConsoleServer.start(Parcels.OWNER, List.of(parcels), 0, false, "bob")) {
             send(named, "POST", ACT, RESEND);
         }
-        assertThat(parcels.done).containsExactly(new Order("resend", "p1", "v1", "bob", "repaired"));
+        assertThat(parcels.done).containsExactly(new ActionRequest("resend", "p1", "v1", "bob", "repaired"));
     }
 
     @Test

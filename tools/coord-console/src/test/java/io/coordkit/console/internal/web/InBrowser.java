@@ -2,7 +2,7 @@ package io.coordkit.console.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.Section;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
@@ -54,7 +54,7 @@ abstract class InBrowser {
         open(Parcels.OWNER, List.of(sections));
     }
 
-    void open(Identity identity, List<Section> sections) throws IOException {
+    void open(ApplicationIdentity identity, List<Section> sections) throws IOException {
         server = ConsoleServer.start(identity, sections, 0, false, "ada");
         browser.open(server.uri().toString());
         browser.await("#mode", "Actions allowed");

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.console.CoordConsole;
-import io.coordkit.console.internal.Identity;
+import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Sections;
 import io.coordkit.internal.Stores;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.Saga;
@@ -65,9 +65,9 @@ class OverviewPageTest extends InBrowser {
             shop.checkout("order-4712", "ship");
             new Copies(shop.database, 1_199).ofMessage(shop.message("mail", "ada"));
             shop.message("sms", "ada");
-            List<Section> sections = new ArrayList<>(Sections.of(LiveParts.of(shop.kit)));
+            List<Section> sections = new ArrayList<>(LiveSections.of(LiveParts.of(shop.kit)));
             sections.addAll(1, List.of(local.section(), outside.section()));
-            open(Identity.ofRunning("web-shop", Stores.of(shop.kit)::all), sections);
+            open(ApplicationIdentity.ofRunning("web-shop", Stores.of(shop.kit)::all), sections);
 
             browser.await("#tabs a:first-child .badge[data-state=trouble]", "1,414");
             browser.await("h1", "web-shop");

@@ -1,14 +1,14 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.console.internal.Detail;
-import io.coordkit.console.internal.Identity;
-import io.coordkit.console.internal.Order;
-import io.coordkit.console.internal.Page;
-import io.coordkit.console.internal.Query;
-import io.coordkit.console.internal.Result;
-import io.coordkit.console.internal.Row;
+import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.ApplicationIdentity;
+import io.coordkit.console.internal.AttentionSummary;
+import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Trouble;
+import io.coordkit.console.internal.SectionPage;
+import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.SectionRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,15 +20,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A kind of item of which the console knows nothing. Thread-safe. */
 final class Parcels implements Section {
-    static final Identity OWNER = new Identity("post office", "a test", List::of, "There are no stores.");
+    static final ApplicationIdentity OWNER =
+            new ApplicationIdentity("post office", "a test", List::of, "There are no stores.");
 
-    final List<Order> done = new CopyOnWriteArrayList<>();
+    final List<ActionRequest> done = new CopyOnWriteArrayList<>();
 
     /** Runs before each request, and may throw or block. */
     volatile Runnable before = () -> {};
 
     private final String name;
-    private final NavigableMap<String, Row> rows = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, SectionRow> rows = new ConcurrentSkipListMap<>();
 
     Parcels(String name) {
         this.name = name;
@@ -37,15 +38,15 @@ final class Parcels implements Section {
     /** Adds or replaces a parcel. It needs attention if it has an age. */
     void put(String key, String carrier, long version, Duration age) {
         Map<String, Object> cells = Map.of("parcel", key, "carrier", carrier, "version", version);
-        String trouble = age.isZero() ? "" : "Stuck at " + carrier;
+        String attention = age.isZero() ? "" : "Stuck at " + carrier;
         rows.put(
                 key,
-                new Row(
+                new SectionRow(
                         key,
                         "v" + version,
                         cells,
                         List.of("resend", "drop"),
-                        trouble,
+                        attention,
                         Instant.now().minus(age)));
     }
 
@@ -78,41 +79,42 @@ final class Parcels implements Section {
 
     /** Filters after it has read a page, so pages can be empty. */
     @Override
-    public Page list(Query query) {
+    public SectionPage list(SectionQuery query) {
         before.run();
-        List<Row> read = rows.tailMap(query.after(), false).values().stream()
+        List<SectionRow> read = rows.tailMap(query.after(), false).values().stream()
                 .limit(Math.min(query.limit(), 50))
                 .toList();
-        List<Row> matching = read.stream()
+        List<SectionRow> matching = read.stream()
                 .filter(row -> query.filter("carrier").stream().allMatch(row.cells()::containsValue))
                 .toList();
         String last = read.isEmpty() ? "" : read.get(read.size() - 1).key();
-        return new Page(matching, last.isEmpty() || rows.higherKey(last) == null ? "" : last);
+        return new SectionPage(matching, last.isEmpty() || rows.higherKey(last) == null ? "" : last);
     }
 
     @Override
-    public Trouble trouble() {
+    public AttentionSummary attention() {
         before.run();
-        return Trouble.ofRows(rows.values().stream(), Row::trouble, Row::trouble);
+        return AttentionSummary.ofRows(rows.values().stream(), SectionRow::attention, SectionRow::attention);
     }
 
     @Override
-    public Optional<Detail> show(String key) {
+    public Optional<ItemDetail> show(String key) {
         before.run();
-        Detail.Part stops = new Detail.Part("stops", List.of("place", "lastError"), List.of(Map.of("place", key)));
+        ItemDetail.Part stops =
+                new ItemDetail.Part("stops", List.of("place", "lastError"), List.of(Map.of("place", key)));
         return Optional.ofNullable(rows.get(key))
-                .map(row -> new Detail(row, Map.of("onTheWay", Duration.ofSeconds(90)), List.of(stops)));
+                .map(row -> new ItemDetail(row, Map.of("onTheWay", Duration.ofSeconds(90)), List.of(stops)));
     }
 
     @Override
-    public Result act(Order order) {
+    public ActionResult act(ActionRequest order) {
         before.run();
-        Row row = rows.get(order.key());
+        SectionRow row = rows.get(order.key());
         if (row == null || !row.seen().equals(order.seen())) {
-            return new Result(Result.Kind.CHANGED, "Parcel " + order.key() + " has changed");
+            return new ActionResult(ActionResult.Kind.CHANGED, "Parcel " + order.key() + " has changed");
         }
         rows.remove(order.key());
         done.add(order);
-        return new Result(Result.Kind.DONE, "Parcel " + order.key() + " is gone");
+        return new ActionResult(ActionResult.Kind.DONE, "Parcel " + order.key() + " is gone");
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * An open transaction log in files: its files on disk, and its state in memory. Used by one thread, except for the
  * clock.
  */
-public record LogFiles(LogDisk disk, Segments segments, LogState state, LogLeases leases, LogClock clock)
+public record LogFiles(LogDisk disk, SegmentWriter segments, LogState state, LogLeases leases, LogClock clock)
         implements Closeable {
 
     /**
@@ -25,7 +25,7 @@ public record LogFiles(LogDisk disk, Segments segments, LogState state, LogLease
         try {
             LogFileReader.Found found = LogFileReader.of(disk);
             LogClock clock = new LogClock(source, System::nanoTime, found.millis());
-            Segments segments = new Segments(disk, segmentBytes, found);
+            SegmentWriter segments = new SegmentWriter(disk, segmentBytes, found);
             LogState state = LogState.of(found.changes());
             // Some of the changes may have been read from the system's cache only. This writes them to disk.
             segments.append(List.of(), true, clock.millis(), state::find);

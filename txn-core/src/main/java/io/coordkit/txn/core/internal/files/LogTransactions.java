@@ -3,8 +3,8 @@ package io.coordkit.txn.core.internal.files;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.core.internal.Claim;
 import io.coordkit.txn.core.internal.LogRules;
+import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
@@ -92,7 +92,7 @@ public final class LogTransactions {
         return unfinished(gid).filter(LogEntry::needsAttention).map(entry -> take(entry, coordinator));
     }
 
-    public List<TxnRecord> claim(Claim claim, int limit) {
+    public List<TxnRecord> claim(TakeoverClaim claim, int limit) {
         String coordinator = claim.coordinator();
         return state
                 .unfinished(

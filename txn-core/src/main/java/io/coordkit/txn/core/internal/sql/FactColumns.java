@@ -1,7 +1,7 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.spi.TxnFacts;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -33,7 +33,7 @@ public final class FactColumns {
      * @param owner a class in the package that contains the table's script
      * @return whether the table has the columns. If not, a warning says what to do
      */
-    public static boolean ensure(Statements sql, Table table, Class<?> owner) throws SQLException {
+    public static boolean ensure(Statements sql, QualifiedTable table, Class<?> owner) throws SQLException {
         Optional<LaterColumns.Missing> missing = LaterColumns.add(sql, table, owner);
         missing.ifPresent(columns -> logger.warn(
                 "The transaction log's table lacks the columns {}. Transactions are logged without these facts."

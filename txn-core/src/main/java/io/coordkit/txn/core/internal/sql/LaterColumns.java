@@ -1,11 +1,11 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /** Adds the columns that a table of an earlier release lacks, if the database can do that in one atomic step. */
 public final class LaterColumns {
-    private static final Repeats WHILE_IN_USE =
-            Repeats.afterContention(Duration.ZERO).atLeast(3);
+    private static final SqlRetryPolicy WHILE_IN_USE =
+            SqlRetryPolicy.afterContention(Duration.ZERO).atLeast(3);
 
     /**
      * Columns that could not be added.
@@ -32,8 +32,9 @@ public final class LaterColumns {
      * @param owner a class in the package that contains the table's script
      * @return empty if the table has all columns now
      */
-    public static Optional<Missing> add(Statements sql, Table table, Class<?> owner) throws SQLException {
-        List<String> change = Tables.missingColumns(sql, table, owner).stream().toList();
+    public static Optional<Missing> add(Statements sql, QualifiedTable table, Class<?> owner) throws SQLException {
+        List<String> change =
+                TableCatalog.missingColumns(sql, table, owner).stream().toList();
         if (change.isEmpty()) {
             return Optional.empty();
         }
@@ -44,8 +45,9 @@ public final class LaterColumns {
                 return Optional.empty();
             });
         } catch (SQLException e) {
-            return Tables.missingColumns(sql, table, owner) // another process may have added them at the same time
-                    .map(still -> new Missing(Failure.reason(e), dialect.alterTable(table.shown(), change)));
+            return TableCatalog.missingColumns(
+                            sql, table, owner) // another process may have added them at the same time
+                    .map(still -> new Missing(SqlFailureKind.reason(e), dialect.alterTable(table.shown(), change)));
         }
     }
 }

@@ -2,9 +2,9 @@ package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.txn.core.internal.Claim;
+import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.TxnProposal;
@@ -27,8 +27,8 @@ public final class LeaseTable {
 
     private static final Logger logger = LoggerFactory.getLogger(LeaseTable.class);
 
-    private final Table leases;
-    private final Table log;
+    private final QualifiedTable leases;
+    private final QualifiedTable log;
     private final String now;
     private final String passOver;
     private final String alive;
@@ -47,7 +47,7 @@ public final class LeaseTable {
      *
      * @param hasFacts whether the log's table has the {@link FactColumns}
      */
-    public LeaseTable(Dialect dialect, Table leases, Table log, boolean hasFacts) {
+    public LeaseTable(Dialect dialect, QualifiedTable leases, QualifiedTable log, boolean hasFacts) {
         this.leases = leases;
         this.log = log;
         kind = hasFacts ? "t.kind" : "NULL";
@@ -113,7 +113,8 @@ public final class LeaseTable {
      *
      * @param passedOver how many of the first to skip
      */
-    public List<Abandoned> abandoned(Statements sql, Claim claim, int passedOver, int limit) throws SQLException {
+    public List<Abandoned> abandoned(Statements sql, TakeoverClaim claim, int passedOver, int limit)
+            throws SQLException {
         List<String> wanted = Stream.ofNullable(claim.kind()).toList();
         String ofKind = wanted.isEmpty() ? "" : " AND (" + kind + " = ? OR " + kind + " IS NULL)";
         return sql.list(

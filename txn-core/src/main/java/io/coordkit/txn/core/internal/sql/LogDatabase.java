@@ -1,12 +1,12 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.Framework;
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.jdbc.internal.Lane;
-import io.coordkit.jdbc.internal.Limits;
-import io.coordkit.jdbc.internal.Repeats;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
@@ -22,10 +22,11 @@ import java.util.function.Supplier;
  * it back because of another transaction. It is given up after 10 s, but not before the tenth attempt. Thread-safe.
  */
 public final class LogDatabase {
-    private static final Repeats AFTER_CONFLICT = after(each -> each.isContention() || each == Failure.DUPLICATE_KEY);
-    private static final Repeats UNLESS_LOCKED = after(Failure.DUPLICATE_KEY::equals);
+    private static final SqlRetryPolicy AFTER_CONFLICT =
+            after(each -> each.isContention() || each == SqlFailureKind.DUPLICATE_KEY);
+    private static final SqlRetryPolicy UNLESS_LOCKED = after(SqlFailureKind.DUPLICATE_KEY::equals);
 
-    private final Lane statements;
+    private final SqlExecutor statements;
     private final UserCodeRunner work;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -33,12 +34,12 @@ public final class LogDatabase {
     private final Set<String> coordinators = new HashSet<>();
 
     public LogDatabase(SqlClient client) {
-        this.statements = client.lane(Lane.Use.STATEMENTS, Limits.MINUTE);
-        this.work = new UserCodeRunner(client, Framework.onClassPath());
+        this.statements = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
+        this.work = new UserCodeRunner(client, ApplicationFramework.onClassPath());
     }
 
-    private static Repeats after(Predicate<Failure> failures) {
-        return Repeats.afterFailures(Duration.ofSeconds(10), failures).atLeast(10);
+    private static SqlRetryPolicy after(Predicate<SqlFailureKind> failures) {
+        return SqlRetryPolicy.afterFailures(Duration.ofSeconds(10), failures).atLeast(10);
     }
 
     /**
@@ -47,18 +48,18 @@ public final class LogDatabase {
      * @param what names the call in messages, for example "end of 3 transactions"
      * @throws TxnException if the result is unknown
      */
-    public <T> T ask(String what, Lane.Work<T> call) {
+    public <T> T ask(String what, SqlExecutor.Work<T> call) {
         return answer(what, () -> statements.call(AFTER_CONFLICT, call));
     }
 
     /** As {@link #ask}, but a conflict with another transaction ends the call. */
-    public <T> T askUnlessLocked(String what, Lane.Work<T> call) {
+    public <T> T askUnlessLocked(String what, SqlExecutor.Work<T> call) {
         return answer(what, () -> statements.call(UNLESS_LOCKED, call));
     }
 
     /** As {@link #ask}, for a call that runs an application's local work. */
     public <T> T askWithWork(String what, WithWork<T> call) {
-        return answer(what, () -> work.lane().repeat(AFTER_CONFLICT, attempt -> call.run(work)));
+        return answer(what, () -> work.executor().repeat(AFTER_CONFLICT, attempt -> call.run(work)));
     }
 
     /** A call that runs local work. */
@@ -68,7 +69,7 @@ public final class LogDatabase {
     }
 
     /** As {@link #ask}, but runs the statements in one transaction. */
-    public <T> T inTransaction(String what, Lane.Work<T> call) {
+    public <T> T inTransaction(String what, SqlExecutor.Work<T> call) {
         return ask(what, session -> session.inTransaction(() -> call.run(session)));
     }
 
@@ -77,7 +78,7 @@ public final class LogDatabase {
             return call.get();
         } catch (BackendUnreachableException e) {
             throw new TxnException(
-                    "The transaction log did not answer the request: " + what + ". Cause: " + Failure.reason(e),
+                    "The transaction log did not answer the request: " + what + ". Cause: " + SqlFailureKind.reason(e),
                     e.getCause());
         }
     }

@@ -1,12 +1,12 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.OldRows;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -35,9 +35,9 @@ public final class LogTable {
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
     private final Dialect dialect;
-    private final Table table;
+    private final QualifiedTable table;
     private final boolean hasFacts;
-    private final Setting role;
+    private final StatementSetting role;
     private final String now;
     private final String insert;
     private final String insertAfterWork;
@@ -48,7 +48,7 @@ public final class LogTable {
      * @param hasFacts whether the table has the {@link FactColumns}
      * @param role the role that may write to the table; local work may have chosen another one
      */
-    public LogTable(Dialect dialect, Table table, boolean hasFacts, Setting role) {
+    public LogTable(Dialect dialect, QualifiedTable table, boolean hasFacts, StatementSetting role) {
         this.role = role;
         this.dialect = dialect;
         this.table = table;
@@ -65,18 +65,18 @@ public final class LogTable {
                 + (hasFacts ? ", ?, ?, ?, ?" : "") + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
     }
 
-    public TxnRecord decide(Session session, TxnProposal proposal, TxnFacts facts) throws SQLException {
+    public TxnRecord decide(SqlSession session, TxnProposal proposal, TxnFacts facts) throws SQLException {
         String reason = proposal.decision().reason();
         return withStorable(
                 reason, text -> write(session, text.equals(reason) ? proposal : proposal.aborting(text), facts));
     }
 
-    private TxnRecord write(Session session, TxnProposal proposal, TxnFacts facts) throws SQLException {
+    private TxnRecord write(SqlSession session, TxnProposal proposal, TxnFacts facts) throws SQLException {
         try {
             TxnRecord mine = LogRules.newRecord(proposal);
             return insert(session, mine, facts, insert) ? mine : decideTooLate(session, proposal, facts);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
             // A locking read: the existing row may be newer than the snapshot of a plain read.
@@ -96,7 +96,7 @@ public final class LogTable {
         try {
             return write.run(text);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.UNSTORABLE_TEXT) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.UNSTORABLE_TEXT) {
                 throw e;
             }
             return write.run(text.replaceAll("[^\\x01-\\x7e]", "?"));
@@ -109,7 +109,7 @@ public final class LogTable {
      *
      * @return empty if the transaction may still be decided
      */
-    public Optional<TxnRecord> resolve(Session session, TxnProposal abort, LeaseTable leases) throws SQLException {
+    public Optional<TxnRecord> resolve(SqlSession session, TxnProposal abort, LeaseTable leases) throws SQLException {
         Optional<TxnRecord> existing = find(session, abort.gid());
         if (existing.isPresent() || leases.canBeExpected(session, abort)) {
             return existing;
@@ -118,7 +118,7 @@ public final class LogTable {
         return Optional.of(session.waitingAtMost(SHORT_WAIT, () -> decide(session, abort, facts)));
     }
 
-    TxnRecord decideTooLate(Session session, TxnProposal commit, TxnFacts facts) throws SQLException {
+    TxnRecord decideTooLate(SqlSession session, TxnProposal commit, TxnFacts facts) throws SQLException {
         return write(session, commit.aborting(LogRules.TOO_LATE), facts.abortedBy(AbortCode.TIMED_OUT, ""));
     }
 
@@ -160,11 +160,11 @@ public final class LogTable {
         return "SELECT " + columns + " FROM " + table + " WHERE gid = ?";
     }
 
-    public Optional<TxnRecord> find(Session sql, String gid) throws SQLException {
+    public Optional<TxnRecord> find(SqlSession sql, String gid) throws SQLException {
         return replicated(sql, gid, sql.first(LogRow::record, select(LogRow.RECORD), gid), TxnRecord::state);
     }
 
-    public Optional<TxnStatus> status(Session sql, String gid) throws SQLException {
+    public Optional<TxnStatus> status(SqlSession sql, String gid) throws SQLException {
         return replicated(sql, gid, sql.first(LogRow::status, select(LogRow.STATUS), gid), TxnStatus::state);
     }
 
@@ -172,7 +172,7 @@ public final class LogTable {
      * Returns a decision only when it would survive a failover. Its own commit may have been cancelled while it waited
      * for a standby. Nobody has to wait for a finished transaction, because its decision was confirmed before.
      */
-    private <T> Optional<T> replicated(Session sql, String gid, Optional<T> found, Function<T, TxnState> state)
+    private <T> Optional<T> replicated(SqlSession sql, String gid, Optional<T> found, Function<T, TxnState> state)
             throws SQLException {
         if (!dialect.onceReplicated().isEmpty()
                 && found.map(state).filter(each -> !each.isFinished()).isPresent()) {

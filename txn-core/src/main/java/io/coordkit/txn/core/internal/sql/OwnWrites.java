@@ -1,8 +1,8 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.internal.sql.Failure;
-import io.coordkit.internal.sql.Setting;
-import io.coordkit.jdbc.internal.Lane;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.core.internal.LogRules;
@@ -48,30 +48,30 @@ public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
         try {
             return runner.run(commit.gid(), this);
         } catch (SQLException | RuntimeException e) {
-            Failure failure = Failure.of(e);
+            SqlFailureKind failure = SqlFailureKind.of(e);
             if (isWorking) {
                 if (failure.isContention()) {
                     throw new SQLTransactionRollbackException(e.getMessage(), "40001", e);
                 }
-                if (failure == Failure.READ_ONLY) { // the database's fault, and not that of the work
-                    throw Failure.cause(e).orElseThrow();
+                if (failure == SqlFailureKind.READ_ONLY) { // the database's fault, and not that of the work
+                    throw SqlFailureKind.cause(e).orElseThrow();
                 }
                 throw new WorkFailedException(commit.gid(), e);
             }
-            if (!isTooLate && failure != Failure.DUPLICATE_KEY) {
+            if (!isTooLate && failure != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
             }
         }
-        return runner.lane().once(session -> table.decideTooLate(session, commit, facts));
+        return runner.executor().once(session -> table.decideTooLate(session, commit, facts));
     }
 
     @Override
-    public Optional<Lane.Work<Optional<TxnRecord>>> shortcut() {
+    public Optional<SqlExecutor.Work<Optional<TxnRecord>>> shortcut() {
         return Optional.of(session -> table.find(session, commit.gid()));
     }
 
     @Override
-    public Setting setting() {
+    public StatementSetting setting() {
         return table.dialect().limitSilence(LONGEST_SILENCE);
     }
 

@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.txn.core.internal.Claim;
+import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.spi.TxnRecord;
 import io.coordkit.txn.spi.UnreadableEntryException;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * Claims (takes over) abandoned transactions in the transaction log's table, each in a database transaction of its own.
  * Thread-safe.
  */
-public record SqlClaims(LogDatabase database, LogTable table, LeaseTable leases, Claim claim) {
+public record SqlClaims(LogDatabase database, LogTable table, LeaseTable leases, TakeoverClaim claim) {
 
     /**
      * Claims up to {@code limit} transactions. Skips unreadable transactions, and those whose rows a dead

@@ -2,11 +2,11 @@ package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Setting;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.internal.sql.Tables;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * Serves operators from the log's table. A scan follows the index that recovery uses, so its cost does not depend on
  * the number of earlier rows. A change locks its row, and compares it with what the operator saw. Thread-safe.
  */
-public record SqlLogAccess(LogDatabase database, Table log, boolean hasFacts, LogTable table, LeaseTable leases)
+public record SqlLogAccess(
+        LogDatabase database, QualifiedTable log, boolean hasFacts, LogTable table, LeaseTable leases)
         implements LogAccess {
     private static final Logger logger = LoggerFactory.getLogger(SqlLogAccess.class);
 
@@ -45,8 +46,8 @@ public record SqlLogAccess(LogDatabase database, Table log, boolean hasFacts, Lo
      */
     static SqlLogAccess find(LogDatabase database, Statements sql, Optional<String> schema) throws SQLException {
         Dialect dialect = sql.dialect();
-        Tables tables = Tables.of(sql, schema);
-        Table log = tables.find(sql, LogTable.NAME);
+        TableCatalog tables = TableCatalog.of(sql, schema);
+        QualifiedTable log = tables.find(sql, LogTable.NAME);
         Map<String, String> columns = dialect.columns(sql, log);
         if (columns.isEmpty()) {
             throw new ConfigurationException("The table " + log + " does not exist, or the account may not read it."
@@ -57,7 +58,7 @@ public record SqlLogAccess(LogDatabase database, Table log, boolean hasFacts, Lo
                 database,
                 log,
                 hasFacts,
-                new LogTable(dialect, log, hasFacts, Setting.NONE),
+                new LogTable(dialect, log, hasFacts, StatementSetting.NONE),
                 new LeaseTable(dialect, tables.find(sql, LeaseTable.NAME), log, hasFacts));
     }
 
@@ -155,7 +156,7 @@ public record SqlLogAccess(LogDatabase database, Table log, boolean hasFacts, Lo
                                 isUnchanged(session, seen) && table.finishExactly(session, seen.gid(), text) == 1)));
     }
 
-    private boolean isUnchanged(Session session, TxnEntry seen) throws SQLException {
+    private boolean isUnchanged(SqlSession session, TxnEntry seen) throws SQLException {
         return read(session, seen.gid(), " FOR UPDATE")
                 .filter(now -> now.version().equals(seen.version()))
                 .isPresent();

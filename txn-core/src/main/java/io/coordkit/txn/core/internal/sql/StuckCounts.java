@@ -1,9 +1,9 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.OldestRow;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
-import io.coordkit.txn.internal.Cause;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StuckTransactions;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Lets the database count the {@link StuckTransactions}. It reads only the unfinished transactions. */
-record StuckCounts(Table log) {
+record StuckCounts(QualifiedTable log) {
     private record Group(String shape, long count, OldestRow oldest) {}
 
     List<StuckTransactions> count(Statements sql) throws SQLException {
@@ -36,7 +36,8 @@ record StuckCounts(Table log) {
         for (Group group : groups) {
             StuckTransactions counted = with(group, "");
             // Each number of attempts is a shape, but only the note of the oldest transaction of a cause is shown.
-            if (causes.addAll(counted.causes().stream().map(Cause::text).toList())) {
+            if (causes.addAll(
+                    counted.causes().stream().map(AttentionCause::text).toList())) {
                 String query = "SELECT note FROM " + log + " WHERE gid = ?";
                 counted = with(
                         group,
@@ -51,6 +52,6 @@ record StuckCounts(Table log) {
     private static StuckTransactions with(Group group, String note) {
         OldestRow oldest = group.oldest();
         return new StuckTransactions(
-                group.shape(), group.count(), new Cause.Example(oldest.key(), oldest.time(), note));
+                group.shape(), group.count(), new AttentionCause.Example(oldest.key(), oldest.time(), note));
     }
 }

@@ -1,0 +1,122 @@
+package io.coordkit.redis.lettuce;
+
+import io.coordkit.redis.internal.ActionThrottle;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
+import io.lettuce.core.resource.ClientResources;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Connections to one server, or to the primary that sentinels name. */
+final class SingleServerTopology implements LettuceTopology {
+    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(10);
+
+    /** The address may still lead to the replica, so not every refused call opens new connections. */
+    private static final Duration BETWEEN_REPLACEMENTS = Duration.ofMillis(500);
+
+    private final RedisClient client;
+    private final @Nullable SentinelWatch sentinels;
+    private final ActionThrottle replacements = new ActionThrottle();
+    private final boolean singleServer;
+    private final LazyConnection<StatefulRedisConnection<String, String>> calls;
+    private final LazyConnection<StatefulRedisPubSubConnection<String, String>> subscriptions;
+    private volatile long checkedAt = System.nanoTime();
+
+    /**
+     * @param singleServer whether Redlock may use the server as a node
+     * @param sentinels the sentinels in the client's URI; null if it has none
+     */
+    SingleServerTopology(RedisClient client, boolean singleServer, @Nullable SentinelWatch sentinels) {
+        this.client = client;
+        this.singleServer = singleServer;
+        this.sentinels = sentinels;
+        if (sentinels == null) {
+            this.calls = new LazyConnection<>(() -> client.connect(StringCodec.UTF8));
+            this.subscriptions = new LazyConnection<>(() -> client.connectPubSub(StringCodec.UTF8));
+        } else {
+            this.calls = sentinels.toPrimary(uri -> client.connect(StringCodec.UTF8, uri));
+            this.subscriptions = sentinels.toPrimary(uri -> client.connectPubSub(StringCodec.UTF8, uri));
+        }
+    }
+
+    @Override
+    public CompletableFuture<? extends RedisScriptingAsyncCommands<String, String>> scripts() {
+        return calls.get().thenApply(StatefulRedisConnection::async);
+    }
+
+    @Override
+    public CompletableFuture<List<StatefulRedisConnection<String, String>>> primaries() {
+        return calls.get().thenApply(List::of);
+    }
+
+    @Override
+    public String nodeOf(String channel) {
+        return "connection " + subscriptions.replacements();
+    }
+
+    @Override
+    public CompletableFuture<StatefulRedisPubSubConnection<String, String>> subscriptionsAt(String node) {
+        return node.equals(nodeOf(""))
+                ? subscriptions.get()
+                : CompletableFuture.failedFuture(new IllegalStateException("the connection was replaced"));
+    }
+
+    /** The address of a managed Redis leads to the new primary, but the old one keeps its connections. */
+    @Override
+    public void reachedReplica() {
+        if (replacements.isDue(BETWEEN_REPLACEMENTS)) {
+            calls.replace();
+            subscriptions.replace();
+        }
+    }
+
+    @Override
+    public void callFailed(Duration limit) {
+        calls.replaceIfSilent(SingleServerTopology::ping, limit);
+        subscriptions.replaceIfSilent(SingleServerTopology::ping, limit);
+    }
+
+    /** Nothing else is sent on this connection, so only this check notices that the server is gone. */
+    @Override
+    public void stillListens(Duration limit) {
+        long now = System.nanoTime();
+        if (now - checkedAt > BETWEEN_CHECKS.toNanos()) {
+            checkedAt = now;
+            subscriptions.replaceIfSilent(SingleServerTopology::ping, limit);
+        }
+    }
+
+    private static RedisFuture<String> ping(StatefulRedisConnection<String, String> connection) {
+        return connection.async().ping();
+    }
+
+    @Override
+    public boolean isSingleServer() {
+        return singleServer;
+    }
+
+    @Override
+    public boolean isCluster() {
+        return false;
+    }
+
+    @Override
+    public ClientResources resources() {
+        return client.getResources();
+    }
+
+    @Override
+    public void close() {
+        calls.close();
+        subscriptions.close();
+        if (sentinels != null) {
+            sentinels.close();
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.ServerTraits;
+import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.time.Uninterruptibly;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Borrows the connections of one client, and gives them back. An application's data source is only called on the
+ * client's own threads. On a caller's thread, it could return the connection of the caller's transaction, or of the
+ * caller's tenant. The exception is {@link #openAsCaller}. Thread-safe.
+ */
+final class ConnectionBorrower {
+    private static final int BORROWERS = 32;
+    private static final Duration IDLE = Duration.ofSeconds(1);
+
+    /** After this time without a connection from the pool, the spare one is used too. */
+    private static final Duration POOL_FIRST = Duration.ofMillis(10);
+
+    /** An interrupted thread still waits this long, so that it can finish its work, such as a last write. */
+    private static final Duration DESPITE_INTERRUPT = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(ConnectionBorrower.class);
+
+    private final DataSource source;
+    private final Threads threads = Threads.ofOpener();
+    private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
+    private final StatementWatchdog watchdog = new StatementWatchdog(threads);
+    private volatile @Nullable Dialect dialect;
+    private volatile @Nullable ServerTraits traits;
+    private volatile Optional<KnownPool> pool = Optional.empty();
+    private volatile boolean mayBeReadOnly;
+
+    /** True until the first connection shows that the pool has a higher isolation level. */
+    private volatile boolean mayReadUncommitted = true;
+
+    ConnectionBorrower(DataSource source) {
+        this.source = source;
+    }
+
+    DataSource source() {
+        return source;
+    }
+
+    Threads threads() {
+        return threads;
+    }
+
+    /** Returns a pool whose threads end so soon that it need not be closed. */
+    ThreadPoolExecutor pool(String name, int size) {
+        ThreadPoolExecutor created = threads.pool(name, size);
+        created.setKeepAliveTime(IDLE.toNanos(), TimeUnit.NANOSECONDS);
+        return created;
+    }
+
+    /** The application's pool; empty if it is unknown, or before the first connection. */
+    Optional<KnownPool> knownPool() {
+        return pool;
+    }
+
+    /**
+     * Borrows a connection, and prepares it.
+     *
+     * @param spare used if the pool has no connection at once; null to wait only for the pool
+     * @param spareFirst whether a free spare connection is used without asking the pool
+     * @throws NoConnectionException if the data source gives none
+     */
+    SqlSession open(@Nullable SpareConnection spare, boolean spareFirst, StatementTimeouts limits) throws SQLException {
+        return prepare(borrow(spare, spareFirst), limits);
+    }
+
+    /** Borrows a connection on this thread, so that the data source can choose or prepare it for the caller. */
+    SqlSession openAsCaller(StatementTimeouts limits) throws SQLException {
+        return prepare(fromSource(), limits);
+    }
+
+    /** Limits the statements on a connection that a framework has borrowed. */
+    AdoptedConnection adopt(Connection connection, StatementTimeouts limits) throws SQLException {
+        StatementSetting freshReads = Objects.requireNonNull(traits).freshReads();
+        return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), freshReads, limits, watchdog);
+    }
+
+    private SqlSession prepare(ConnectionLoan borrowed, StatementTimeouts limits) throws SQLException {
+        ConnectionState state = new ConnectionState(borrowed, limits);
+        try {
+            boolean isFirst = dialect == null;
+            Dialect known = dialect(borrowed);
+            state.prepare(known, isFirst || mayBeReadOnly);
+            if (mayReadUncommitted && !state.checkIsolation(known) && isFirst) {
+                mayReadUncommitted = false;
+            }
+            state.adaptTo(traits(borrowed, known));
+            SqlSession session = new SqlSession(this, borrowed, state, known);
+            watchdog.watch(session);
+            return session;
+        } catch (SQLException e) {
+            drop(borrowed, SqlSession.Health.BROKEN);
+            throw e;
+        } catch (RuntimeException | Error e) {
+            borrowed.discard();
+            throw e;
+        }
+    }
+
+    private Dialect dialect(ConnectionLoan first) throws SQLException {
+        Dialect known = dialect;
+        if (known == null) {
+            known = Dialect.of(first.connection());
+            dialect = known;
+        }
+        return known;
+    }
+
+    private ServerTraits traits(ConnectionLoan first, Dialect ofServer) throws SQLException {
+        ServerTraits known = traits;
+        if (known == null) {
+            known = ofServer.traits(new Statements(first.connection(), ofServer));
+            traits = known;
+        }
+        return known;
+    }
+
+    private ConnectionLoan borrow(@Nullable SpareConnection spare, boolean spareFirst) throws SQLException {
+        ConnectionLoan free = spare != null && spareFirst ? spare.take() : null;
+        if (free != null) {
+            return free;
+        }
+        // A thread that waits inside the pool cannot take the spare connection. But asking on another thread each time
+        // would cost a third of the throughput of locks.
+        boolean mayAskItself =
+                spare == null || (!spareFirst && pool.filter(KnownPool::hasIdle).isPresent());
+        if (source instanceof OwnSource || (mayAskItself && threads.ownsCurrentThread())) {
+            return fromSource();
+        }
+        CompletableFuture<ConnectionLoan> first = new CompletableFuture<>();
+        Runnable borrower = () -> borrowFor(first);
+        borrowers.execute(borrower);
+        try {
+            if (spare != null && (spareFirst || !isDoneSoon(first))) {
+                spare.lendTo(first);
+            }
+            return await(first);
+        } finally {
+            borrowers.remove(borrower);
+        }
+    }
+
+    private static boolean isDoneSoon(CompletableFuture<ConnectionLoan> first) {
+        try {
+            Uninterruptibly.get(first, POOL_FIRST);
+        } catch (ExecutionException | TimeoutException e) {
+            // The caller reads the future again.
+        }
+        return first.isDone();
+    }
+
+    private ConnectionLoan fromSource() throws NoConnectionException {
+        ConnectionLoan borrowed;
+        try {
+            borrowed = ConnectionLoan.from(source);
+        } catch (SQLException | RuntimeException e) { // pools throw both
+            throw new NoConnectionException(e);
+        }
+        if (dialect == null && !(source instanceof OwnSource)) {
+            pool = KnownPool.of(source); // on this thread, because a router unwraps to the pool of the thread's tenant
+        }
+        return borrowed;
+    }
+
+    private void borrowFor(CompletableFuture<ConnectionLoan> first) {
+        try {
+            if (!first.isDone()) {
+                ConnectionLoan borrowed = fromSource();
+                if (!first.complete(borrowed)) {
+                    borrowed.close();
+                }
+            }
+        } catch (NoConnectionException | Error e) {
+            first.completeExceptionally(e);
+        }
+    }
+
+    private static ConnectionLoan await(CompletableFuture<ConnectionLoan> first) throws NoConnectionException {
+        while (true) {
+            try {
+                return Uninterruptibly.get(first, DESPITE_INTERRUPT);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof NoConnectionException none ? none : new NoConnectionException(e);
+            } catch (TimeoutException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    first.completeExceptionally(
+                            new NoConnectionException(new SQLException("interrupted while waiting for a connection")));
+                }
+            }
+        }
+    }
+
+    /** @param keeper gets a good connection of the pool, if it wants one */
+    void giveBack(
+            SqlSession session, ConnectionLoan borrowed, SqlSession.Health health, @Nullable SpareConnection keeper) {
+        watchdog.forget(session);
+        if (health != SqlSession.Health.GOOD) {
+            drop(borrowed, health);
+        } else if (keeper != null && borrowed.spare() == null) {
+            keeper.offer(borrowed);
+        } else {
+            borrowed.giveBack();
+        }
+    }
+
+    /**
+     * A write can be refused because the last user has left the connection read-only, or because its server is no longer
+     * the primary. The first case is ruled out before connections are closed.
+     */
+    private void drop(ConnectionLoan borrowed, SqlSession.Health health) {
+        boolean isBroken = health == SqlSession.Health.BROKEN;
+        try {
+            if (source instanceof OwnSource own) {
+                own.evict(borrowed.connection(), !isBroken);
+            } else if (!isBroken && !mayBeReadOnly) {
+                mayBeReadOnly = true;
+            } else if (isBroken || pool.filter(KnownPool::noticesAborts).isPresent()) {
+                borrowed.abort();
+            }
+        } catch (RuntimeException e) { // of the pool
+            log.debug("A bad connection could not be closed", e);
+        }
+        borrowed.discard();
+    }
+}

@@ -1,0 +1,81 @@
+package io.coordkit.jdbc.internal;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection that somebody must give back.
+ *
+ * @param spare where the connection goes back to; null for its pool
+ * @param networkTimeout the connection's own limit for an answer, in milliseconds
+ */
+record ConnectionLoan(Connection connection, @Nullable SpareConnection spare, int networkTimeout) {
+    private static final int CHECK_SECONDS = 2;
+    private static final Logger log = LoggerFactory.getLogger(ConnectionLoan.class);
+
+    /** Takes a connection from a data source. The first call on it makes a lazy proxy choose its target now. */
+    static ConnectionLoan from(DataSource source) throws SQLException {
+        Connection connection = source.getConnection();
+        try {
+            return new ConnectionLoan(connection, null, connection.getNetworkTimeout());
+        } catch (SQLException | RuntimeException e) {
+            new ConnectionLoan(connection, null, 0).close();
+            throw e;
+        }
+    }
+
+    ConnectionLoan of(SpareConnection home) {
+        return new ConnectionLoan(connection, home, networkTimeout);
+    }
+
+    /** Asks the server. */
+    boolean works() {
+        try {
+            return connection.isValid(CHECK_SECONDS);
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Gives back a connection that still works. */
+    void giveBack() {
+        if (spare == null) {
+            close();
+        } else {
+            spare.giveBack(this);
+        }
+    }
+
+    /**
+     * Closes the connection itself, so that its pool drops it. HikariCP notices that only from a call that fails. It would
+     * otherwise lend the connection again without a check, because it was in use a moment ago.
+     */
+    void abort() {
+        try {
+            connection.abort(Runnable::run);
+            connection.createStatement().close();
+        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+            log.trace("A bad connection is closed", e);
+        }
+    }
+
+    /** Gives the connection to its pool, also if it is a spare one. */
+    void discard() {
+        close();
+        if (spare != null) {
+            spare.lost();
+        }
+    }
+
+    void close() {
+        try {
+            connection.close();
+        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+            log.debug("A connection could not be closed", e);
+        }
+    }
+}

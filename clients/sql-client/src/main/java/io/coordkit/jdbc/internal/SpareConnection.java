@@ -1,0 +1,151 @@
+package io.coordkit.jdbc.internal;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place for one connection that Coordkit keeps out of the application's pool. It is used while callers hold all
+ * other connections, and wait for Coordkit. Those who need it take turns. Thread-safe.
+ */
+final class SpareConnection {
+    /** A connection that was not used for longer is checked, because its server may have closed it. */
+    private static final Duration TRUSTED = Duration.ofMillis(500);
+
+    /** When another connection is offered, one that was not used for longer is checked. */
+    private static final Duration CHECK_AFTER = Duration.ofMinutes(1);
+
+    // All guarded by this. No I/O happens under the monitor.
+    private final Queue<CompletableFuture<ConnectionLoan>> waiting = new ArrayDeque<>();
+    private @Nullable ConnectionLoan idle;
+    private long idleSince;
+    private boolean isLent;
+    private boolean isClosed;
+
+    /** Returns the connection if it is free and works. Otherwise returns null. */
+    @Nullable
+    ConnectionLoan take() {
+        ConnectionLoan taken;
+        boolean isTrusted;
+        synchronized (this) {
+            taken = idle;
+            idle = null;
+            isLent |= taken != null;
+            isTrusted = !isIdleFor(TRUSTED);
+        }
+        if (taken == null || isTrusted || taken.works()) {
+            return taken;
+        }
+        taken.abort();
+        taken.discard();
+        return null;
+    }
+
+    private synchronized boolean isIdleFor(Duration time) {
+        return System.nanoTime() - idleSince >= time.toNanos();
+    }
+
+    /** Completes the future with the connection when it is free, unless the future is complete by then. */
+    void lendTo(CompletableFuture<ConnectionLoan> borrower) {
+        synchronized (this) {
+            waiting.add(borrower);
+        }
+        var unused = borrower.whenComplete((connection, failure) -> forgetServed());
+        ConnectionLoan free = take();
+        if (free != null) {
+            giveBack(free);
+        }
+    }
+
+    private synchronized void forgetServed() {
+        waiting.removeIf(CompletableFuture::isDone);
+    }
+
+    /** Takes back the connection that was lent. */
+    void giveBack(ConnectionLoan connection) {
+        while (true) {
+            CompletableFuture<ConnectionLoan> next;
+            synchronized (this) {
+                if (isClosed) {
+                    break;
+                }
+                next = waiting.poll();
+                if (next == null) {
+                    idle = connection;
+                    idleSince = System.nanoTime();
+                    isLent = false;
+                    return;
+                }
+            }
+            if (next.complete(connection)) {
+                return;
+            }
+        }
+        connection.close();
+    }
+
+    /** The connection that was lent does not come back. */
+    synchronized void lost() {
+        isLent = false;
+    }
+
+    /**
+     * Keeps a working connection from the pool if there is none yet, and closes it otherwise. A pool that looks for
+     * leaks reports each connection that is kept, so the old one stays as long as it works.
+     */
+    void offer(ConnectionLoan fresh) {
+        ConnectionLoan checked = isIdleFor(CHECK_AFTER) ? take() : null;
+        if (checked != null) {
+            giveBack(checked);
+        }
+        keep(fresh, false);
+    }
+
+    /** Keeps a working connection from the pool in place of the old one, unless that is in use. Closes the other one. */
+    void exchangeFor(ConnectionLoan fresh) {
+        keep(fresh, true);
+    }
+
+    private void keep(ConnectionLoan fresh, boolean replaces) {
+        ConnectionLoan surplus = fresh;
+        boolean isKept;
+        synchronized (this) {
+            isKept = !isLent && (idle == null || replaces);
+            if (isKept) {
+                surplus = idle;
+                idle = null;
+                isLent = true;
+            }
+        }
+        if (isKept) {
+            giveBack(fresh.of(this));
+        }
+        if (surplus != null) {
+            if (isKept && !surplus.works()) {
+                surplus.abort();
+            }
+            surplus.close();
+        }
+    }
+
+    synchronized boolean hasConnection() {
+        return isLent || idle != null;
+    }
+
+    synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns the connection to its pool: at once, or after its use. */
+    void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        ConnectionLoan kept = take();
+        if (kept != null) {
+            kept.discard();
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.BackendUnreachableException;
+import io.coordkit.CoordException;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one kind of work of a {@link SqlClient}, each time on a borrowed connection.
+ *
+ * <p>Callers may hold all connections of the application's pool while they wait for Coordkit. So after {@link #reserve},
+ * an executor has a spare connection, which it uses while the pool is exhausted. Thread-safe.
+ */
+public final class SqlExecutor {
+    /** Shorter than the usual limits of pools that look for leaks. */
+    private static final Duration LONGEST_HOLD = Duration.ofSeconds(25);
+
+    private static final Logger log = LoggerFactory.getLogger(SqlExecutor.class);
+
+    /** The kind of work. Each kind has its own spare connection, so that it never waits for another kind. */
+    public enum Use {
+        /** Coordkit's own statements, which are short. */
+        STATEMENTS,
+        /** Transactions with the application's code, which may take long and may call Coordkit itself. */
+        USER_CODE,
+        /**
+         * Renewals of locks. No other client shares their connection. They also keep one of a pool that is small or
+         * unknown: that of their last call, or one that {@link #keep} offers.
+         */
+        RENEWALS
+    }
+
+    /** Work on one connection. It may run several times. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T run(SqlSession session) throws SQLException;
+    }
+
+    /** @param isExchanged whether a {@link SpareKeeper} fills the place */
+    private record Reserved(SpareConnection spare, Runnable release, boolean isExchanged) {}
+
+    private final ConnectionBorrower connections;
+    private final String database;
+    private final Use use;
+    private final StatementTimeouts limits;
+    private final AtomicReference<@Nullable Reserved> reserved;
+
+    SqlExecutor(ConnectionBorrower connections, String database, Use use, StatementTimeouts limits) {
+        this(connections, database, use, limits, new AtomicReference<>());
+    }
+
+    private SqlExecutor(
+            ConnectionBorrower connections,
+            String database,
+            Use use,
+            StatementTimeouts limits,
+            AtomicReference<@Nullable Reserved> reserved) {
+        this.reserved = reserved;
+        this.connections = connections;
+        this.database = database;
+        this.use = use;
+        this.limits = limits;
+    }
+
+    /** Returns an executor with other limits, which shares the spare connection of this one. */
+    public SqlExecutor with(StatementTimeouts others) {
+        return new SqlExecutor(connections, database, use, others, reserved);
+    }
+
+    /**
+     * Runs work, and repeats it as the rules say.
+     *
+     * @throws BackendUnreachableException if the database fails. The work may have taken effect. The cause is the
+     *     database's exception, for {@link SqlFailureKind#of}. Other unchecked exceptions of the work are thrown as they are
+     */
+    public <T> T call(SqlRetryPolicy repeats, Work<T> work) {
+        return repeat(repeats, attempt -> once(work));
+    }
+
+    /** As {@link #call}, for work that borrows its connections itself. */
+    public <T> T repeat(SqlRetryPolicy repeats, SqlRetryPolicy.Attempt<T> work) {
+        try {
+            return repeats.run(work);
+        } catch (CoordException e) {
+            throw e;
+        } catch (SQLException | RuntimeException e) {
+            // Connector/J sometimes wraps its exception, if a connection is cut while it reads an answer.
+            if (e instanceof RuntimeException unchecked && !(e.getCause() instanceof SQLException)) {
+                throw unchecked;
+            }
+            throw new BackendUnreachableException(database + " failed: " + SqlFailureKind.reason(e), e);
+        }
+    }
+
+    /**
+     * Runs work, and throws its failure as it is. Repeats it only if its connection has refused to write, on another one.
+     *
+     * @throws NoConnectionException if the work has not begun
+     */
+    public <T> T once(Work<T> work) throws SQLException {
+        return once(this::open, work);
+    }
+
+    private static <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
+        return SqlRetryPolicy.AFTER_READ_ONLY.run(attempt -> {
+            try (SqlSession session = opener.run()) {
+                return run(session, work);
+            }
+        });
+    }
+
+    /** As {@link #once(Work)}, on the connection that the data source gives to this thread. It never is the spare one. */
+    public <T> T onceAsCaller(Work<T> work) throws SQLException {
+        return once(() -> connections.openAsCaller(limits), work);
+    }
+
+    /** Applies this executor's limits to a connection that a framework has borrowed. */
+    public AdoptedConnection adopt(Connection connection) throws SQLException {
+        return connections.adopt(connection, limits);
+    }
+
+    static <T> T run(SqlSession session, Work<T> work) throws SQLException {
+        try {
+            return work.run(session);
+        } catch (SQLException | RuntimeException e) {
+            session.failed(e);
+            throw e;
+        }
+    }
+
+    private SqlSession open() throws SQLException {
+        Reserved mine = reserved.get();
+        // The pool may be exhausted a moment later, and a renewal must not wait for it then.
+        boolean spareFirst = use == Use.RENEWALS || isPoolExhausted();
+        SqlSession session = connections.open(mine == null ? null : mine.spare(), spareFirst, limits);
+        keep(session);
+        return session;
+    }
+
+    /**
+     * Borrows a connection for a long use, such as listening for notifications. It never is the spare one. The caller
+     * reports failures to {@link SqlSession#failed}, and closes the session.
+     */
+    public SqlSession hold() throws SQLException {
+        SqlSession session = connections.open(null, false, limits);
+        try {
+            session.requireMode();
+            return session;
+        } catch (SQLException | RuntimeException e) {
+            session.failed(e);
+            session.close();
+            throw e;
+        }
+    }
+
+    /** After this time, close a session of {@link #hold} and borrow another one. Pools then report no leak. */
+    public Duration longestHold() {
+        return connections
+                .knownPool()
+                .flatMap(KnownPool::leakThreshold)
+                .map(threshold -> threshold.dividedBy(2))
+                .filter(half -> half.compareTo(LONGEST_HOLD) < 0)
+                .orElse(LONGEST_HOLD);
+    }
+
+    /** Whether the application's pool is known to have no free connection. */
+    public boolean isPoolExhausted() {
+        return connections.knownPool().filter(KnownPool::isExhausted).isPresent();
+    }
+
+    /** The greatest number of connections of the application's pool; empty if that is unknown or unlimited. */
+    public Optional<Integer> poolSize() {
+        return connections.knownPool().map(KnownPool::size).filter(size -> size > 0);
+    }
+
+    /** The number of connections that are borrowed from the application's pool; 0 if that is unknown. */
+    public int connectionsInUse() {
+        return connections.knownPool().map(KnownPool::inUse).orElse(0);
+    }
+
+    /** Offers the connection of a session of any executor, when that session ends. Only renewals may want it. */
+    public void keep(SqlSession session) {
+        Reserved mine = reserved.get();
+        if (mine != null && !mine.isExchanged()) {
+            session.keepIn(mine.spare());
+        }
+    }
+
+    /** Whether work of this executor can run even if callers hold all connections of the pool. */
+    public boolean isIndependent() {
+        Reserved mine = reserved.get();
+        return connections.source() instanceof OwnSource
+                || (mine != null && mine.spare().hasConnection());
+    }
+
+    /**
+     * Starts to keep a spare connection, if the application's pool is known to be large enough. Call this after
+     * {@link SqlClient#start}. A second call does nothing.
+     */
+    public void reserve() {
+        if (connections.source() instanceof OwnSource || reserved.get() != null) {
+            return;
+        }
+        Optional<Reserved> place = connections.knownPool().flatMap(this::join).or(this::withoutKeeper);
+        if (place.isPresent() && !reserved.compareAndSet(null, place.get())) {
+            place.get().release().run();
+        }
+    }
+
+    /** Clients share a connection only if no wrapper can have prepared it for one of them, such as for a tenant. */
+    private Optional<Reserved> join(KnownPool pool) {
+        boolean isShared = use != Use.RENEWALS && pool.isExactly(connections.source());
+        return SpareConnections.join(connections.source(), pool, isShared ? use : this, connections.threads())
+                .map(share -> new Reserved(share.spare(), share.release(), true));
+    }
+
+    private Optional<Reserved> withoutKeeper() {
+        if (use == Use.RENEWALS) {
+            SpareConnection own = new SpareConnection();
+            return Optional.of(new Reserved(own, own::close, false));
+        }
+        log.info(
+                "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while they"
+                        + " wait for Coordkit. See \"Connection pools\" in docs/production/databases.md",
+                database,
+                connections
+                        .knownPool()
+                        .map(pool -> "Coordkit may keep no more of a pool of " + pool.size())
+                        .orElse("the size of the pool is unknown"));
+        return Optional.empty();
+    }
+
+    /** Returns the spare connection to the pool. The executor can still be used, and {@link #reserve} called again. */
+    public void release() {
+        Reserved mine = reserved.getAndSet(null);
+        if (mine != null) {
+            mine.release().run();
+        }
+    }
+}

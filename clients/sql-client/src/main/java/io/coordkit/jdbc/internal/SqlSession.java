@@ -1,0 +1,183 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One use of a borrowed connection. Outside of {@link #inTransaction}, each statement commits by itself. Statements and
+ * commits that run through this class have a time limit on the server; see {@link StatementTimeouts}. Those that run directly on
+ * {@link #connection} only have the limit for the answer. Not thread-safe.
+ */
+public final class SqlSession extends LimitedStatements implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SqlSession.class);
+
+    private final ConnectionBorrower owner;
+    private final ConnectionLoan borrowed;
+    private final ConnectionState state;
+
+    private Health health = Health.GOOD;
+    private @Nullable SpareConnection keeper;
+    private boolean isInTransaction;
+    private boolean hasEnded;
+    private boolean runsUserCode;
+    private boolean isClosed;
+
+    /** What is known about the connection, from the best to the worst. */
+    enum Health {
+        GOOD,
+        /** The connection works, but its server refuses writes. */
+        READ_ONLY,
+        /** The connection is lost, or in a state in which nobody may use it. */
+        BROKEN
+    }
+
+    SqlSession(ConnectionBorrower owner, ConnectionLoan borrowed, ConnectionState state, Dialect dialect) {
+        super(borrowed.connection(), dialect, state.answerLimit());
+        this.owner = owner;
+        this.borrowed = borrowed;
+        this.state = state;
+    }
+
+    /** Runs the work in one transaction. Commits it, or rolls it back if the work throws. */
+    public <T> T inTransaction(Call<T> work) throws SQLException {
+        return inTransaction(StatementSetting.NONE, work);
+    }
+
+    /** As {@link #inTransaction(Call)}, with a setting that applies until the transaction has ended. */
+    public <T> T inTransaction(StatementSetting setting, Call<T> work) throws SQLException {
+        return rollingBackUnlessEnded(setting, () -> {
+            T result = work.run();
+            commit();
+            return result;
+        });
+    }
+
+    /** Runs the application's code in one transaction, which is rolled back unless the work calls {@link #commit}. */
+    public <T> T inTransactionOfUser(StatementSetting setting, Call<T> work) throws SQLException {
+        runsUserCode = true;
+        try {
+            return rollingBackUnlessEnded(setting, work);
+        } finally {
+            runsUserCode = false;
+        }
+    }
+
+    private <T> T rollingBackUnlessEnded(StatementSetting setting, Call<T> work) throws SQLException {
+        isInTransaction = true;
+        try {
+            requireMode();
+            return with(setting, () -> {
+                hasEnded = false;
+                try {
+                    return work.run();
+                } finally {
+                    if (!hasEnded) {
+                        rollback();
+                    }
+                }
+            });
+        } finally {
+            isInTransaction = false;
+        }
+    }
+
+    /** Commits the open transaction. */
+    public void commit() throws SQLException {
+        Connection connection = connection();
+        hasEnded = run(null, () -> {
+            connection.clearWarnings();
+            connection.commit();
+            return true;
+        });
+    }
+
+    /** Rolls back what the open transaction has written so far. If that fails, the connection is dropped. */
+    public void rollback() {
+        try {
+            connection().rollback();
+        } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
+            notRestored(e);
+        }
+        hasEnded = true;
+    }
+
+    /** Runs statements that wait at most this long for a row that another transaction has locked, in whole seconds. */
+    public <T> T waitingAtMost(Duration limit, Call<T> statements) throws SQLException {
+        requireMode();
+        return with(dialect().limitLockWait(limit), statements);
+    }
+
+    /** Switches auto-commit on outside of a transaction. A session that runs only one transaction never needs that. */
+    void requireMode() throws SQLException {
+        if (health == Health.BROKEN) {
+            throw new SQLException("The connection is lost", "08003");
+        }
+        state.forOwnStatements(!runsUserCode);
+        state.setAutoCommit(!isInTransaction);
+    }
+
+    @Override
+    protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
+        requireMode();
+        hasEnded = false;
+        return super.run(statement, call);
+    }
+
+    @Override
+    protected void notRestored(Exception failure) {
+        log.debug("A connection is dropped, because its state cannot be restored", failure);
+        health = Health.BROKEN;
+    }
+
+    /**
+     * Learns from a failure whether the connection can be used again. A step may also have lost another connection.
+     * {@link SqlClient} calls this for its work.
+     */
+    public void failed(Exception failure) {
+        SqlFailureKind kind = SqlFailureKind.of(failure);
+        if (kind == SqlFailureKind.LOST_CONNECTION && !borrowed.works()) {
+            health = Health.BROKEN;
+        } else if (kind == SqlFailureKind.READ_ONLY && health == Health.GOOD) {
+            health = Health.READ_ONLY;
+        }
+    }
+
+    @Override
+    boolean isSetBySource() {
+        return borrowed.networkTimeout() != 0;
+    }
+
+    boolean cameWithAutoCommit() {
+        return state.cameWithAutoCommit();
+    }
+
+    /** Offers the connection to this place when the session ends. */
+    void keepIn(SpareConnection place) {
+        keeper = place;
+    }
+
+    /** Gives the connection back as it came. */
+    @Override
+    public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        if (health != Health.BROKEN) {
+            try {
+                state.restore();
+            } catch (SQLException | RuntimeException e) {
+                notRestored(e);
+            }
+        }
+        owner.giveBack(this, borrowed, health, keeper);
+    }
+}

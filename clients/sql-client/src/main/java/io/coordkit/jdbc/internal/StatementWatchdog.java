@@ -1,0 +1,51 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.BackgroundLoop;
+import io.coordkit.internal.Threads;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Finds statements that take too long, and has them ended on the server. A server does not notice that its client has
+ * stopped waiting. It would keep the statement's session and locks, and each repetition would add another session.
+ *
+ * <p>One thread scans the open sessions, while there are any. A timer for each statement would wake a thread each time.
+ * Thread-safe.
+ */
+public final class StatementWatchdog {
+    private static final Duration SCAN_EVERY = Duration.ofMillis(100);
+    private static final int IDLE_SCANS = 10;
+
+    private final Threads threads;
+    private final Set<LimitedStatements> open = ConcurrentHashMap.newKeySet();
+    private final BackgroundLoop loop;
+
+    /** Only the loop's thread writes this field. */
+    private volatile int idleScans;
+
+    public StatementWatchdog(Threads threads) {
+        this.threads = threads;
+        this.loop = new BackgroundLoop(
+                threads,
+                "coordkit-sql-limits",
+                "Statements that take too long could not be cancelled",
+                SCAN_EVERY,
+                this::scan);
+    }
+
+    public void watch(LimitedStatements session) {
+        open.add(session);
+        loop.runWhile(() -> !open.isEmpty() || idleScans < IDLE_SCANS);
+    }
+
+    public void forget(LimitedStatements session) {
+        open.remove(session);
+    }
+
+    private void scan() {
+        idleScans = open.isEmpty() ? idleScans + 1 : 0;
+        // A cancel opens a connection to a server that may not answer, so each has a thread of its own.
+        open.forEach(session -> session.overrun().ifPresent(end -> threads.start("coordkit-sql-cancel", end)));
+    }
+}

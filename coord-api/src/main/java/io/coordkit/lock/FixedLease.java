@@ -1,0 +1,19 @@
+package io.coordkit.lock;
+
+import java.time.Duration;
+
+/**
+ * How long a lock stays taken that is not renewed. Immutable.
+ *
+ * @param atLeast for how long the lock stays taken after it was acquired, even if it is released earlier; may be zero
+ * @param atMost when the lock ends, counted from when it was acquired; 100 ms to 1 day
+ */
+record FixedLease(Duration atLeast, Duration atMost) {
+    FixedLease {
+        LockOptions.requireTtl("atMost", atMost);
+        if (atLeast.isNegative() || atLeast.compareTo(atMost) > 0) {
+            throw new IllegalArgumentException(
+                    "atLeast must be between PT0S and atMost (" + atMost + "), was " + atLeast);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.coordkit.lock;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time during which one holder owns a lock. The first {@link LockHold} and all holds that were re-entered from it
+ * share this object and its token. The ownership ends when all of them are closed, or when the lock is lost. The
+ * {@link LockDriver} synchronizes all access, except to final and volatile fields.
+ */
+final class LockOwnership {
+    private final LockRequest request;
+    private final long token;
+    private final long since;
+    private final List<Listener> onLost = new ArrayList<>(0);
+    private int openHolds = 1;
+    private boolean handedOver;
+    private volatile @Nullable String lossReason;
+
+    private record Listener(LockHold hold, Runnable action) {}
+
+    LockOwnership(LockRequest request, long since) {
+        this.request = request;
+        this.token = request.token();
+        this.since = since;
+    }
+
+    LockRequest request() {
+        return request;
+    }
+
+    long token() {
+        return token;
+    }
+
+    /** Returns when the ownership began, in monotonic nanoseconds. */
+    long since() {
+        return since;
+    }
+
+    /** Returns why the lock was lost, or null if it was not lost. */
+    @Nullable
+    String lossReason() {
+        return lossReason;
+    }
+
+    /** Adds a hold. Returns false if the lock was lost, or if all its holds are closed. */
+    boolean enter() {
+        if (lossReason != null || openHolds == 0) {
+            return false;
+        }
+        openHolds++;
+        return true;
+    }
+
+    /** Removes a hold and its {@code onLost} actions. Returns true if it was the last hold. */
+    boolean leave(LockHold hold) {
+        onLost.removeIf(listener -> listener.hold() == hold);
+        openHolds--;
+        return openHolds == 0;
+    }
+
+    /** Notes that the next holder in this client has got the lock, without a call to the store. */
+    void handedOver() {
+        handedOver = true;
+    }
+
+    /** Returns whether all holds are closed, and no other holder in this client has got the lock. */
+    boolean endsInStore() {
+        return openHolds == 0 && !handedOver;
+    }
+
+    /** Registers an action that runs when the lock is lost. Returns false if it is already lost. */
+    boolean listen(LockHold hold, Runnable action) {
+        return lossReason == null && onLost.add(new Listener(hold, action));
+    }
+
+    /** Marks the lock as lost, and returns the actions to run. */
+    List<Runnable> lose(String reason) {
+        lossReason = reason;
+        return onLost.stream().map(Listener::action).toList();
+    }
+}

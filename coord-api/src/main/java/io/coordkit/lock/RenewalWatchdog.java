@@ -1,0 +1,100 @@
+package io.coordkit.lock;
+
+import io.coordkit.lock.spi.Renewal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Renews every lock that a client holds, a third of the TTL after the last renewal. Renewals that are due together are
+ * sent in one batch. The watchdog also marks locks as lost when their deadline passes. One timer serves all locks. It
+ * ticks four times per renewal interval, and only while the client holds a lock. Locks with a {@link FixedLease} are not
+ * renewed, and have timers of their own. Thread-safe.
+ */
+final class RenewalWatchdog {
+    private final StandardLockClient client;
+    private final Duration tick;
+    private final Duration interval;
+    private final Map<LockRequest, LockDriver> watched = new ConcurrentHashMap<>();
+    private final AtomicBoolean ticking = new AtomicBoolean();
+
+    RenewalWatchdog(StandardLockClient client) {
+        this.client = client;
+        this.tick = client.options.ttl().dividedBy(12);
+        // Half a tick less than a third of the TTL, so that locks are renewed at the tick nearest to that third.
+        this.interval = client.options.ttl().dividedBy(3).minus(tick.dividedBy(2));
+    }
+
+    void watch(LockRequest request, LockDriver lock) {
+        if (lock.id().lease() == null) {
+            watched.put(request, lock);
+            startTicking();
+        }
+    }
+
+    void unwatch(LockRequest request) {
+        watched.remove(request);
+    }
+
+    /** Marks the lock as lost when its deadline passes, unless it is renewed before. */
+    private void atDeadline(LockRequest request, LockDriver lock) {
+        client.runtime.scheduler().schedule(request.remaining(), () -> lock.update(LockState::loseIfExpired));
+    }
+
+    private void startTicking() {
+        if (ticking.compareAndSet(false, true)) {
+            client.runtime.scheduler().schedule(tick, this::tick);
+        }
+    }
+
+    private void tick() {
+        try {
+            renewAndExpire(client.timing.now());
+        } finally { // also after a failure, because every renewal needs a tick
+            ticking.set(false);
+            if (!watched.isEmpty()) {
+                startTicking();
+            }
+        }
+    }
+
+    private void renewAndExpire(long now) {
+        List<LockRequest> due = new ArrayList<>();
+        List<LockDriver> locks = new ArrayList<>();
+        watched.forEach((request, lock) -> {
+            if (lock.compute(state -> state.startRenewal(request, now, interval))) {
+                due.add(request);
+                locks.add(lock);
+            }
+            if (request.remaining().compareTo(tick) <= 0) {
+                atDeadline(request, lock);
+            }
+        });
+        if (!due.isEmpty()) {
+            renew(due, locks, now);
+        }
+    }
+
+    private void renew(List<LockRequest> due, List<LockDriver> locks, long sentAt) {
+        List<CompletionStage<Renewal>> renewals;
+        try {
+            renewals = client.backend.renew(
+                    due.stream().map(LockRequest::candidacy).toList());
+        } catch (RuntimeException | Error e) { // a backend must not throw; all these renewals count as failed
+            renewals = Collections.nCopies(due.size(), CompletableFuture.failedStage(e));
+        }
+        for (int i = 0; i < due.size(); i++) {
+            LockRequest request = due.get(i);
+            LockDriver lock = locks.get(i);
+            var unused = renewals.get(i)
+                    .whenComplete(
+                            (renewal, error) -> lock.update(state -> state.renewed(request, sentAt, renewal, error)));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.coordkit.txn.internal;
+
+import io.coordkit.ServiceAccess;
+import io.coordkit.config.Settings;
+import io.coordkit.outbox.Destination;
+import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchEndpointProvider;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link BranchEndpointProvider} that also asks transaction logs, and runs a server. */
+public interface TransportProvider extends BranchEndpointProvider {
+
+    /** Returns an endpoint that asks for outcomes at this URI. It does not connect yet. */
+    InquiryEndpoint inquiries(URI uri, Settings settings);
+
+    /**
+     * Starts a server, which keeps the JVM alive until it is closed. Empty if the access is that of another transport.
+     *
+     * @throws IOException if the address is in use
+     */
+    Optional<Server> listen(Listening listening, Served served) throws IOException;
+
+    /** Where a server listens, and for whom. */
+    record Listening(
+            InetSocketAddress address,
+            ServiceAccess access,
+            @Nullable Tls tls) {}
+
+    /** The PEM files of a server. With {@code clientCa}, clients need a certificate. */
+    record Tls(Path certificate, Path key, @Nullable Path clientCa) {}
+
+    /** What a server offers, by name. */
+    record Served(
+            Map<String, BranchEndpoint> participants,
+            Map<String, SagaEndpoint> sagaParticipants,
+            Map<String, Destination> destinations,
+            Map<String, InquiryEndpoint> logs) {}
+
+    /** A running server. */
+    record Server(int port, Runnable stop) implements AutoCloseable {
+        @Override
+        public void close() {
+            stop.run();
+        }
+    }
+}

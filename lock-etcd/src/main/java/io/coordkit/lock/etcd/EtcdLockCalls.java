@@ -1,0 +1,85 @@
+package io.coordkit.lock.etcd;
+
+import io.coordkit.etcd.internal.EtcdFailures;
+import io.coordkit.internal.CallTimeouts;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Calls etcd with a time limit. If there is no answer, the call is repeated, and the client library then uses another
+ * member of the cluster. So every call must be safe to repeat, except those made with {@link #callOnce}. Thread-safe.
+ *
+ * @param limit how long to wait for an answer before the call is repeated
+ * @param timeouts ends the calls after this time
+ */
+record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
+    private static final int ATTEMPTS = 3;
+    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration SHORTEST = Duration.ofMillis(500);
+    private static final Duration LONGEST = Duration.ofSeconds(1);
+
+    EtcdLockCalls(Duration limit) {
+        this(limit, new CallTimeouts(limit));
+    }
+
+    /**
+     * Returns time limits for locks with the given TTL. They are long enough for a busy etcd, and short enough to try
+     * another member within the TTL.
+     */
+    static EtcdLockCalls within(Duration ttl) {
+        Duration eighth = ttl.dividedBy(8);
+        Duration atLeast = eighth.compareTo(SHORTEST) < 0 ? SHORTEST : eighth;
+        return new EtcdLockCalls(atLeast.compareTo(LONGEST) > 0 ? LONGEST : atLeast);
+    }
+
+    /**
+     * Makes a call and returns the answer. If the last attempt fails, {@link EtcdFailures#explain} gives the exception.
+     *
+     * @param what the name of the call in messages
+     */
+    <T> CompletableFuture<T> call(String what, Supplier<CompletableFuture<T>> attempt) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(what, attempt, ATTEMPTS, result);
+        return result;
+    }
+
+    /**
+     * As {@link #call}, but with only one attempt. For calls that would return another answer if they were repeated.
+     */
+    <T> CompletableFuture<T> callOnce(String what, Supplier<CompletableFuture<T>> attempt) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(what, attempt, 1, result);
+        return result;
+    }
+
+    private <T> void attempt(
+            String what, Supplier<CompletableFuture<T>> call, int attemptsLeft, CompletableFuture<T> result) {
+        // The timeout applies to a copy. If it ended the original future, the caller's code for the answer would not
+        // run when the answer comes late.
+        var unused = timeouts.limit(EtcdFailures.send(call).copy()).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                result.complete(answer);
+            } else if (attemptsLeft > 1 && EtcdFailures.mayBeBetterElsewhere(failure)) {
+                later(PAUSE, () -> attempt(what, call, attemptsLeft - 1, result));
+            } else {
+                result.completeExceptionally(EtcdFailures.explain(what, failure, limit));
+            }
+        });
+    }
+
+    /** Returns a future that also succeeds if the call has failed because its lease no longer exists. */
+    static CompletableFuture<Void> unlessLeaseGone(CompletableFuture<?> call) {
+        return call.thenAccept(reply -> {})
+                .exceptionallyCompose(failure -> EtcdFailures.isLeaseGone(failure)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Runs an action after a delay, on the thread that the JDK uses for timeouts. The action must be short. */
+    static void later(Duration delay, Runnable action) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(action);
+    }
+}

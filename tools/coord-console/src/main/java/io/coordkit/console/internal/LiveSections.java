@@ -1,0 +1,47 @@
+package io.coordkit.console.internal;
+
+import io.coordkit.id.IdGenerator;
+import io.coordkit.id.internal.IdViews;
+import io.coordkit.lock.LockClient;
+import io.coordkit.outbox.Outbox;
+import io.coordkit.saga.Sagas;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the sections of a running application. */
+public final class LiveSections {
+    private LiveSections() {}
+
+    /**
+     * Returns the sections for the configured parts, in the order of the page's tabs. Does not ask any store.
+     *
+     * <p>Create each section inside a plain loop or {@code if} over {@code parts.all(Tcc.class)} or another type of
+     * {@code coord-api}. Then its class is loaded only if the application has that part, and so its module. A method
+     * reference would load the class in every application.
+     */
+    public static List<Section> of(LiveParts parts) {
+        List<Section> sections = new ArrayList<>();
+        // Transactions
+        sections.addAll(TransactionSection.ofRunning(parts));
+        sections.addAll(BranchSection.ofRunning(parts));
+
+        // Sagas and messages
+        for (Sagas sagas : parts.all(Sagas.class)) {
+            SagaSection section = new SagaSection(sagas::admin);
+            sections.addAll(List.of(section, section.versions()));
+        }
+        for (Outbox outbox : parts.all(Outbox.class)) {
+            MessageSection section = new MessageSection(outbox::admin);
+            sections.addAll(List.of(section, section.backlog()));
+        }
+
+        // Locks and ids
+        List<LockClient> locks = parts.all(LockClient.class);
+        for (int i = 0; i < locks.size(); i++) {
+            sections.add(LockSection.of(locks.get(i), i + 1));
+        }
+        sections.addAll(IdSections.of(IdViews.of(parts.all(IdGenerator.class))));
+
+        return List.copyOf(sections);
+    }
+}

@@ -1,0 +1,154 @@
+package io.coordkit.console.internal.web;
+
+import io.coordkit.console.internal.ApplicationIdentity;
+import io.coordkit.console.internal.AttentionSummary;
+import io.coordkit.console.internal.ItemDetail;
+import io.coordkit.console.internal.LockSection;
+import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.SectionRow;
+import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.StoreUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Converts sections and rows to what the page reads. Texts lose their passwords, and long ones are cut. */
+final class JsonViews {
+    private static final int LONGEST_TEXT = 2_000;
+
+    /** The tab of each section that shares one with others, so that all tabs fit into one row. */
+    private static final Map<String, String> TABS = Map.of(
+            "in-doubt", "Transactions",
+            "reservations", "Transactions",
+            "outside", "Transactions",
+            "saga-versions", "Sagas",
+            "backlog", "Messages",
+            "workers", "Ids",
+            "ranges", "Ids");
+
+    private JsonViews() {}
+
+    static Map<String, Object> section(String name, Section section) {
+        return Map.of(
+                "name", name,
+                "title", section.title(),
+                "tab", tab(section),
+                "columns", section.columns(),
+                "filters", section.filters().stream().map(JsonViews::filter).toList(),
+                "actions", section.actions().stream().map(JsonViews::action).toList());
+    }
+
+    private static String tab(Section section) {
+        return section instanceof LockSection ? "Locks" : TABS.getOrDefault(section.name(), section.title());
+    }
+
+    static Map<String, Object> stores(ApplicationIdentity identity) {
+        return Map.of(
+                "stores",
+                identity.stores().get().stream().map(JsonViews::store).toList(),
+                "whyNone",
+                text(identity.whyNone()));
+    }
+
+    private static Map<String, Object> store(StoreUse store) {
+        return Map.of("part", store.part(), "address", text(store.address()), "data", text(store.data()));
+    }
+
+    static Map<String, Object> attention(AttentionSummary attention) {
+        return Map.of(
+                "count",
+                attention.count(),
+                "groups",
+                attention.groups().stream().map(JsonViews::group).toList());
+    }
+
+    private static Map<String, Object> group(AttentionSummary.Group group) {
+        Instant since = group.since();
+        return Map.of(
+                "cause", text(group.cause()),
+                "count", group.count(),
+                "example", group.example(),
+                "since", since == null ? "" : since,
+                "detail", text(group.detail()),
+                "filters", group.filters(),
+                "retry", group.mayRetry(),
+                "waiting", group.othersWaiting());
+    }
+
+    private static Map<String, Object> filter(Section.Filter filter) {
+        return Map.of(
+                "name",
+                filter.name(),
+                "label",
+                filter.label(),
+                "choices",
+                filter.choices(),
+                "duration",
+                filter.isDuration());
+    }
+
+    private static Map<String, Object> action(Section.Action action) {
+        return Map.of(
+                "name", action.name(),
+                "label", action.label(),
+                "effect", action.effect(),
+                "safe", action.isSafe(),
+                "result", action.takesResult());
+    }
+
+    static List<Map<String, Object>> rows(Section section, List<SectionRow> rows) {
+        return rows.stream().map(row -> row(section, row)).toList();
+    }
+
+    private static Map<String, Object> row(Section section, SectionRow row) {
+        Map<String, Object> view = new HashMap<>();
+        view.put("key", row.key());
+        // The name stays whole, because the operator must see on which item an action works.
+        view.put("name", row.cells().getOrDefault(section.columns().get(0), row.key()));
+        view.put("seen", row.seen());
+        view.put("cells", cells(section.columns(), row.cells()));
+        view.put("actions", row.actions());
+        view.put("result", row.allowsResult());
+        view.put("trouble", text(row.attention()));
+        return view;
+    }
+
+    static Map<String, Object> detail(Section section, ItemDetail detail) {
+        List<List<Object>> facts = detail.facts().entrySet().stream()
+                .map(fact -> List.of(fact.getKey(), value(fact.getValue())))
+                .toList();
+        return Map.of(
+                "row", row(section, detail.row()),
+                "facts", facts,
+                "parts", detail.parts().stream().map(JsonViews::part).toList());
+    }
+
+    private static Map<String, Object> part(ItemDetail.Part part) {
+        List<List<Object>> rows =
+                part.rows().stream().map(row -> cells(part.columns(), row)).toList();
+        return Map.of("name", part.name(), "columns", part.columns(), "rows", rows);
+    }
+
+    private static List<Object> cells(List<String> columns, Map<String, Object> cells) {
+        return columns.stream()
+                .map(column -> value(cells.getOrDefault(column, "")))
+                .toList();
+    }
+
+    static Object value(Object value) {
+        if (value instanceof Instant time) {
+            return Map.of("time", time);
+        }
+        if (value instanceof Duration duration) {
+            return Map.of("seconds", duration.getSeconds() + duration.getNano() / 1e9);
+        }
+        return value instanceof Boolean ? value : text(value.toString());
+    }
+
+    static String text(String text) {
+        String hidden = SecretMasking.hide(text);
+        return hidden.length() <= LONGEST_TEXT ? hidden : hidden.substring(0, LONGEST_TEXT) + "...";
+    }
+}

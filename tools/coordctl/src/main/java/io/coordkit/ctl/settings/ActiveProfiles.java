@@ -1,0 +1,83 @@
+package io.coordkit.ctl.settings;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SpellingSuggestion;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Finds Spring's active profiles. */
+final class ActiveProfiles {
+    private static final String INCLUDE = "spring.profiles.include";
+    private static final String GROUP = "spring.profiles.group";
+
+    private ActiveProfiles() {}
+
+    /** Returns at least one profile. The files of later ones win. */
+    static Set<String> active(ConfigSources sources) {
+        List<String> named = new ArrayList<>();
+        for (ConfigSource source : sources.all()) { // unlike other keys, this one adds up
+            source.get(INCLUDE).ifPresent(text -> {
+                source.requireCertain(INCLUDE);
+                ConfigSources.elements(sources.resolve(INCLUDE, text)).forEach(named::add);
+            });
+        }
+        named.addAll(sources.list("spring.profiles.active"));
+        if (named.isEmpty()) {
+            named.addAll(sources.list("spring.profiles.default"));
+        }
+        Set<String> active = new LinkedHashSet<>();
+        (named.isEmpty() ? List.of("default") : named).forEach(profile -> add(profile, sources, active));
+        return active;
+    }
+
+    /**
+     * Refuses an active profile without any settings if a similar one has some. Spring Boot would go on without them.
+     *
+     * @param documents all that were read, whether they apply or not
+     */
+    static void refuseMisspelt(Set<String> active, List<ConfigSource> documents, Set<Path> files, Set<String> ignored) {
+        Set<String> known = new TreeSet<>();
+        for (ConfigSource document : documents) {
+            document.get("spring.config.activate.on-profile")
+                    .ifPresent(text -> known.addAll(List.of(text.split("[\\s,&|!()]+", -1))));
+            document.keys(GROUP).forEach(key -> known.add(key.replaceAll("^.*\\.|\\[\\d+]$", "")));
+        }
+        files.forEach(file -> known.addAll(ofFilesBeside(file)));
+        for (String profile : active) {
+            if (!known.contains(profile) && !ignored.contains(profile) && !profile.equals("default")) {
+                SpellingSuggestion.to(profile, known)
+                        .filter(similar -> !active.contains(similar))
+                        .ifPresent(meant -> {
+                            throw new ConfigurationException(
+                                    "The profile '" + profile + "' has no settings. Did you mean '" + meant
+                                            + "'? If not, add --ignore '" + profile + "'");
+                        });
+            }
+        }
+    }
+
+    /** Returns {@code prod} if {@code application-prod.yml} lies beside {@code application.yml}. */
+    private static List<String> ofFilesBeside(Path file) {
+        String start = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "") + "-";
+        String[] names = ConfigLocations.parent(file).toFile().list((folder, name) -> name.startsWith(start));
+        return Stream.ofNullable(names)
+                .flatMap(Stream::of)
+                .map(name -> name.substring(start.length()).replaceFirst("\\.[^.]*$", ""))
+                .toList();
+    }
+
+    private static void add(String profile, ConfigSources sources, Set<String> active) {
+        if (profile.startsWith("@")) {
+            throw new ConfigurationException(
+                    "The active profile is " + profile + ", which the build replaces. Name the profile with --profile");
+        }
+        if (active.add(profile)) {
+            sources.list(GROUP + "." + profile).forEach(member -> add(member, sources, active));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.coordkit.ctl.settings;
+
+import io.coordkit.ConfigurationException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Collects the sources that win over all files, in the order of Spring Boot. */
+final class OverridingSources {
+    private static final String JSON = "spring.application.json";
+
+    /** Start scripts pass variables such as {@code JAVA_OPTS} to the application. Java itself does not read them. */
+    private static final Pattern OF_SCRIPTS =
+            Pattern.compile("(?!COORDCTL_|MAVEN_|GRADLE_|JAVA_TOOL_|JDK_JAVA_|_JAVA_)\\w*(OPTS|OPTIONS|ARGS)");
+
+    private static final Pattern OPTION = Pattern.compile("(?<!\\S)[\"']?(?:-D|--(?=\\w+\\.))([^\\s=]+)=(\\S*)");
+
+    private OverridingSources() {}
+
+    /** @param assigned the values from the command line */
+    static List<ConfigSource> of(Map<String, String> assigned, Map<String, String> variables, Set<String> ignored) {
+        List<ConfigSource> sources = new ArrayList<>(List.of(ConfigSource.of("command line", assigned)));
+        new TreeMap<>(variables).forEach((name, text) -> {
+            if (OF_SCRIPTS.matcher(name).matches() && !ignored.contains(name)) {
+                Map<String, String> options = new HashMap<>();
+                OPTION.matcher(text).results().forEach(option -> options.put(option.group(1), option.group(2)));
+                sources.add(ConfigSource.shared(name, options, false)
+                        .possible(new ConfigSource.Doubt(name, "give that value with --set, or in COORDCTL_OPTS")));
+            }
+        });
+        // These include the options in JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS, which the application gets too.
+        Map<String, String> properties = new HashMap<>();
+        System.getProperties().stringPropertyNames().forEach(key -> properties.put(key, System.getProperty(key, "")));
+        int placeOfJson = sources.size();
+        sources.add(ConfigSource.shared("system property", properties, false));
+        sources.add(ConfigSource.shared("variable", variables, true));
+        new ConfigSources(List.copyOf(sources), List.of())
+                .raw(JSON)
+                .filter(text -> !text.isBlank())
+                .ifPresent(text -> sources.add(placeOfJson, json(text)));
+        return sources;
+    }
+
+    private static ConfigSource json(String text) {
+        String name = RelaxedKeys.variable(JSON);
+        if (!text.strip().startsWith("{")) {
+            throw new ConfigurationException(name + " must be a JSON object");
+        }
+        return ConfigSource.of(name, YamlDocuments.parseJson(name, text));
+    }
+}

@@ -1,0 +1,223 @@
+package io.coordkit.txn.twophase;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.TxnState;
+import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.coordinator.Coordinator;
+import io.coordkit.txn.core.internal.ConflictRefusals;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.transaction.xa.XAException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits transactions that use only one database, in one phase and without a vote. Their decision is a row in that
+ * database, not in the transaction log. So to find an outcome or to abort a transaction, all databases must be asked
+ * before the log. Thread-safe.
+ */
+@SuppressWarnings("deprecation")
+final class OnePhaseCommit {
+    private static final Logger log = LoggerFactory.getLogger(OnePhaseCommit.class);
+
+    private final List<OpenDatabase> databases = new ArrayList<>();
+    private final Map<OpenDatabase, OnePhaseOutcomes> outcomes = new ConcurrentHashMap<>();
+
+    /**
+     * Adds a database. Call this before any transaction runs.
+     *
+     * @throws ConfigurationException if the outcome table has wrong columns, or the account may not create it
+     * @throws io.coordkit.BackendUnreachableException if the database does not answer any more
+     */
+    void add(OpenDatabase database) {
+        databases.add(database);
+        if (database.isRegistered()) {
+            try {
+                of(database);
+            } catch (SQLException | ConfigurationException e) {
+                throw DatabaseFailure.of(database.name(), e);
+            }
+        }
+    }
+
+    /**
+     * Returns the outcomes that a database has stored. Creates their table at the first call that reaches the database.
+     */
+    private OnePhaseOutcomes of(OpenDatabase database) throws SQLException {
+        OnePhaseOutcomes ready = outcomes.get(database);
+        if (ready == null) {
+            ready = OnePhaseOutcomes.open(database);
+            outcomes.put(database, ready);
+        }
+        return ready;
+    }
+
+    /**
+     * Commits the only branch of a transaction together with the decision.
+     *
+     * @param coordinator finds the outcome if an earlier run of the same transaction used several databases
+     * @return the transaction's outcome, from this commit or from an earlier run
+     * @throws TxnException if the outcome is unknown
+     */
+    TxnStatus commit(OpenDatabase database, XaBranch branch, Coordinator coordinator) {
+        String gid = branch.xid().gid();
+        String reason = "it was decided before";
+        try {
+            branch.finishBody(); // the transaction's body must not write after the outcome
+            if (of(database).commit(branch.session(), gid)) {
+                database.commitOnePhase(branch);
+                return new TxnStatus(gid, TxnState.COMMITTED, "", branch.xid().deadline(), false, "");
+            }
+            database.forget(branch);
+        } catch (SQLException | XAException | RuntimeException e) {
+            database.discard(branch);
+            reason = XaErrors.isConflict(e) // callers may show the reason to customers
+                    ? ConflictRefusals.reason(database.name())
+                    : "database '" + database.name() + "' did not commit it";
+            log.warn(
+                    "{}: database '{}' did not commit it in one phase. Reading the outcome from that database. Cause: {}",
+                    branch.xid(),
+                    database.name(),
+                    XaErrors.reason(e));
+        }
+        TxnStatus here = abort(database, gid, reason);
+        // An abort here only means that this database has not committed alone. The log may contain a decision.
+        return here.state().isCommit() ? here : coordinator.outcome(gid).orElse(here);
+    }
+
+    /**
+     * Stores an abort in the database, unless the transaction already has an outcome there. Returns the outcome. If a
+     * commit is under way, waits for it.
+     */
+    private TxnStatus abort(OpenDatabase database, String gid, String reason) {
+        return ask(database, gid, () -> {
+            OnePhaseOutcomes rows = of(database);
+            TxnStatus outcome = database.ask(sql -> rows.abort(sql, gid, reason));
+            database.awaitReplicated();
+            return outcome;
+        });
+    }
+
+    /**
+     * Returns the outcome of a transaction, and aborts the transaction if it has none. Asks the databases before the
+     * transaction log, because one of them may be committing the transaction alone at this moment.
+     *
+     * @param coordinator asks the transaction log
+     * @throws TxnException if a database or the log does not answer
+     */
+    TxnStatus resolve(String gid, String reason, Coordinator coordinator) {
+        return prevent(gid, reason).orElseGet(() -> coordinator.resolve(gid));
+    }
+
+    /**
+     * Makes sure that no database can commit the transaction alone any more.
+     *
+     * @return the commit, if a database has already committed the transaction alone
+     * @throws TxnException if a database does not answer
+     */
+    Optional<TxnStatus> prevent(String gid, String reason) {
+        return databases.stream()
+                .map(database -> abort(database, gid, reason))
+                .filter(status -> status.state().isCommit())
+                .findFirst();
+    }
+
+    /**
+     * Returns the commit of a transaction, if its only database has committed it in one phase, without the transaction
+     * log. Changes nothing.
+     *
+     * @throws TxnException if a database does not answer
+     */
+    Optional<TxnStatus> committed(String gid) {
+        return databases.stream()
+                .flatMap(database -> stored(database, gid).stream())
+                .filter(status -> status.state().isCommit())
+                .findFirst();
+    }
+
+    /**
+     * Returns the cause if a database has aborted the transaction alone because of a concurrent transaction.
+     *
+     * @throws TxnException if a database does not answer
+     */
+    Optional<AbortCause> conflict(String gid) {
+        return databases.stream()
+                .filter(database -> stored(database, gid)
+                        .filter(status -> status.reason().equals(ConflictRefusals.reason(database.name())))
+                        .isPresent())
+                .findFirst()
+                .filter(database -> committed(gid).isEmpty())
+                .map(database -> new AbortCause(AbortCode.BUSY, database.name(), ""));
+    }
+
+    private Optional<TxnStatus> stored(OpenDatabase database, String gid) {
+        return ask(database, gid, () -> {
+            OnePhaseOutcomes rows = of(database);
+            Optional<TxnStatus> outcome = database.ask(sql -> rows.find(sql, gid));
+            if (outcome.isPresent()) {
+                database.awaitReplicated();
+            }
+            return outcome;
+        });
+    }
+
+    /** Whether the branch's database has stored an outcome of an earlier run of the same transaction. */
+    boolean hasOutcome(OpenDatabase database, XaBranch branch) {
+        String gid = branch.xid().gid();
+        if (database.isSerializable()) { // a query in the branch would lock the table's rows until phase two
+            return stored(database, gid).isPresent();
+        }
+        try {
+            branch.finishBody();
+            return of(database).find(branch.session(), gid).isPresent();
+        } catch (XAException e) { // the branch cannot be committed, and may refuse queries
+            return stored(database, gid).isPresent();
+        } catch (SQLException e) {
+            throw unanswered(database, gid, e);
+        }
+    }
+
+    /** A question to a database. */
+    @FunctionalInterface
+    private interface Question<T> {
+        T ask() throws SQLException;
+    }
+
+    private static <T> T ask(OpenDatabase database, String gid, Question<T> question) {
+        try {
+            return question.ask();
+        } catch (SQLException e) {
+            throw unanswered(database, gid, e);
+        }
+    }
+
+    private static TxnException unanswered(OpenDatabase database, String gid, SQLException e) {
+        return new TxnException(
+                "Database '" + database.name() + "' did not tell the outcome of transaction '" + gid + "': "
+                        + e.getMessage(),
+                e);
+    }
+
+    /** Deletes outcomes that are older than the retention. */
+    void purge(Duration retention) {
+        outcomes.forEach((database, rows) -> {
+            try {
+                int purged = database.ask(sql -> rows.purge(sql, retention));
+                log.debug("{} old outcomes were deleted from database '{}'", purged, database.name());
+            } catch (SQLException | RuntimeException e) { // drivers may throw any kind
+                log.warn(
+                        "Old outcomes could not be deleted from database '{}'. This is tried again later. Cause: {}",
+                        database.name(),
+                        e.getMessage());
+            }
+        });
+    }
+}

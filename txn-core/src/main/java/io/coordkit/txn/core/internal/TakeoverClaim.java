@@ -1,0 +1,37 @@
+package io.coordkit.txn.core.internal;
+
+import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.spi.TxnRecord;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells which abandoned transactions a coordinator claims (takes over). A transaction is abandoned if it is unfinished
+ * and its coordinator has no lease any more. Immutable.
+ *
+ * @param coordinator the name of the coordinator that claims, as in the transaction log
+ * @param kind the kind of transactions, such as {@code tcc}; null for all kinds
+ * @param withoutKind tells for a transaction without a kind whether to claim it
+ */
+public record TakeoverClaim(String coordinator, @Nullable String kind, Predicate<TxnRecord> withoutKind) {
+    public TakeoverClaim {
+        TxnNames.coordinator(coordinator);
+    }
+
+    /** A claim of transactions of every kind, as the first release makes it. */
+    public static TakeoverClaim ofAll(String coordinator) {
+        return new TakeoverClaim(coordinator, null, any -> true);
+    }
+
+    /**
+     * Whether the claim includes a transaction.
+     *
+     * @param itsKind the transaction's kind; empty if it has none
+     */
+    public boolean takes(String itsKind, TxnRecord transaction) {
+        if (kind == null) {
+            return true;
+        }
+        return itsKind.isEmpty() ? withoutKind.test(transaction) : itsKind.equals(kind);
+    }
+}

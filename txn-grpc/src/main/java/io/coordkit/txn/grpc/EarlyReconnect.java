@@ -1,0 +1,92 @@
+package io.coordkit.txn.grpc;
+
+import io.grpc.Channel;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a gRPC channel connect again earlier than it would by itself.
+ *
+ * <p>If a channel has lost its server, it waits up to two minutes before it connects again. Until then, all calls fail
+ * without being sent. With this class, a new call ends that wait, at most once in 500 ms.
+ *
+ * <p>A connection can also be lost without notice, for example if a firewall forgets it. TCP notices this only after
+ * some 15 minutes, and all calls until then time out. With this class, later calls use a new connection if calls have
+ * waited for 4 s without any answer. If the server is only slow, it can still answer the earlier calls on the old
+ * connection.
+ *
+ * <p>Keepalive pings are not needed for this. By default, gRPC servers refuse them if they come more often than every
+ * 5 minutes.
+ *
+ * <p>Thread-safe.
+ */
+final class EarlyReconnect {
+    private static final Logger log = LoggerFactory.getLogger(EarlyReconnect.class);
+    private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long SILENCE_NANOS = Duration.ofSeconds(4).toNanos();
+
+    private final Channel channel;
+    private final LongSupplier ticker;
+    private final AtomicLong last;
+    /** Since when calls have waited without any answer; null if no call waits. */
+    private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
+
+    private record Silence(long since) {}
+
+    EarlyReconnect(Channel channel, LongSupplier ticker) {
+        this.channel = channel;
+        this.ticker = ticker;
+        this.last = new AtomicLong(ticker.getAsLong() - PAUSE_NANOS);
+    }
+
+    /** Must be called before each call on the channel. */
+    void begin() {
+        long now = ticker.getAsLong();
+        silence.compareAndSet(null, new Silence(now));
+        if (channel instanceof ManagedChannel managed
+                && managed.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            long before = last.get();
+            if (now - before >= PAUSE_NANOS && last.compareAndSet(before, now)) {
+                managed.resetConnectBackoff();
+            }
+        }
+    }
+
+    /** Must be called when a call was answered. */
+    void answered() {
+        silence.set(null);
+    }
+
+    /** Must be called when a call has failed or was cancelled. */
+    void failed(Throwable failure) {
+        Status.Code code = Status.fromThrowable(failure).getCode();
+        if (failure instanceof CancellationException
+                || code == Status.Code.CANCELLED
+                || code == Status.Code.DEADLINE_EXCEEDED) {
+            replaceIfSilent();
+        } else {
+            answered(); // the server has answered, or the channel knows that the connection is lost
+        }
+    }
+
+    private void replaceIfSilent() {
+        Silence known = silence.get();
+        if (known != null
+                && ticker.getAsLong() - known.since() >= SILENCE_NANOS
+                && channel instanceof ManagedChannel managed
+                && managed.getState(false) == ConnectivityState.READY // or it would interrupt an attempt to connect
+                && silence.compareAndSet(known, null)) {
+            log.debug("No answer from {} for 4 s or more: the next call uses a new connection", managed.authority());
+            managed.enterIdle();
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.coordkit.txn.http;
+
+import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.DelayedTasks;
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.SharedSecrets;
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.Throttle;
+import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.TxnException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * Sends requests to one URL, and limits the time until the last byte of each answer. Thread-safe.
+ *
+ * <p>A server may close an idle connection while a request is on its way. All requests of the protocol can be repeated,
+ * so a request whose connection breaks is sent once more at once. The JDK does that only for GET. If it breaks
+ * again, a gateway may have forgotten all idle connections, so the last attempt uses a new client.
+ */
+final class RequestSender {
+    /** If a call is given up after this time, and no other call was answered, the connections may be lost. */
+    private static final Duration SILENCE = Duration.ofSeconds(4);
+
+    private final URI uri;
+    private final HttpClientSource clients;
+    private final SharedSecrets secrets;
+    private final CallLimit limit;
+    private final DelayedTasks alarms = new DelayedTasks(Threads.ofOpener());
+    private final LongSupplier ticker = System::nanoTime;
+    private final RetryAfter retryAfter = new RetryAfter(alarms);
+
+    /** Before Java 21, a replaced client keeps its thread until it is collected. */
+    private final Throttle replacements = new Throttle(Duration.ofSeconds(1), ticker);
+
+    private final AtomicLong answers = new AtomicLong();
+    private final AtomicLong answersAtReplacement = new AtomicLong();
+    private final Set<CompletableFuture<?>> running = ConcurrentHashMap.newKeySet();
+
+    RequestSender(URI uri, HttpClientSource clients, HttpAccess access, CallLimit limit) {
+        this.uri = uri;
+        this.clients = clients;
+        this.secrets = access.secrets();
+        this.limit = limit;
+    }
+
+    /** A client of the application may block, for example with an executor that runs tasks on the calling thread. */
+    boolean mayBlock() {
+        return !clients.isOwn();
+    }
+
+    /** Sends a request. If the returned future is cancelled, the request's connection is closed. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    CompletableFuture<ReceivedAnswer> send(HttpMessage request) {
+        HttpClient client = clients.current().orElse(null);
+        if (client == null) {
+            return CompletableFuture.failedFuture(closed());
+        }
+        Duration timeout = limit.ofThisCall();
+        Duration wait = retryAfter.left(request);
+        if (wait.toNanos() > timeout.toNanos() / 2) {
+            return CompletableFuture.failedFuture(new ParticipantBusyException(
+                    "The server at " + uri + " is busy. Its Retry-After ends in " + wait.toMillis() + " ms", null));
+        }
+        CompletableFuture<ReceivedAnswer> answer = new CompletableFuture<>();
+        long start = ticker.getAsLong();
+        long answersBefore = answers.get();
+        running.add(answer);
+        Future<?> alarm = alarms.after(timeout, () -> {
+            try {
+                replaceIfSilent(client, answersBefore); // first, because the caller may repeat the call at once
+            } finally {
+                answer.completeExceptionally(
+                        new TxnException("No complete answer from " + uri + " within " + timeout, null));
+            }
+        });
+        var unused = answer.whenComplete((received, failure) -> {
+            alarm.cancel(false);
+            running.remove(answer);
+            if (answer.isCancelled() && ticker.getAsLong() - start >= SILENCE.toNanos()) {
+                replaceIfSilent(client, answersBefore);
+            }
+        });
+        if (wait.isZero()) {
+            exchange(request, answer, 1);
+        } else {
+            var unusedAlarm = alarms.after(wait, () -> exchange(request, answer, 1));
+        }
+        return answer;
+    }
+
+    /** A client that has never got an answer has no idle connections, so it stays. */
+    private void replaceIfSilent(HttpClient client, long answersBefore) {
+        if (answers.get() == answersBefore && answersAtReplacement.getAndSet(answersBefore) != answersBefore) {
+            clients.replace(client);
+        }
+    }
+
+    /** Returns whether there is a newer client. Requests that break together all wait for the same one. */
+    private synchronized boolean replaceBroken(HttpClient client) {
+        if (clients.isCurrent(client) && answersAtReplacement.get() != answers.get() && replacements.tryPass()) {
+            answersAtReplacement.set(answers.get());
+            clients.replace(client);
+        }
+        return !clients.isCurrent(client);
+    }
+
+    private void exchange(HttpMessage request, CompletableFuture<ReceivedAnswer> answer, int attempt) {
+        HttpClient client = clients.current().orElse(null);
+        if (client == null || answer.isDone()) {
+            answer.completeExceptionally(closed());
+            return;
+        }
+        CompletableFuture<?> exchange = client.sendAsync(toHttp(request), head -> receive(request, head, answer));
+        var unused = exchange.whenComplete((response, failure) -> {
+            if (failure == null || answer.isDone()) {
+                return;
+            }
+            Throwable cause = Objects.requireNonNullElse(
+                    failure instanceof CompletionException ? failure.getCause() : null, failure);
+            if (isBrokenConnection(cause) && (attempt == 1 || (attempt == 2 && replaceBroken(client)))) {
+                exchange(request, answer, attempt + 1);
+            } else {
+                answer.completeExceptionally(cause instanceof TxnException ? cause : noAnswer(cause));
+            }
+        });
+        unused = answer.whenComplete((received, failure) -> {
+            if (failure != null) {
+                exchange.cancel(true);
+            }
+        });
+    }
+
+    /** Completes the answer directly. The JDK's own future needs a thread of the common pool, which may be busy. */
+    private LimitedBody receive(
+            HttpMessage request, HttpResponse.ResponseInfo head, CompletableFuture<ReceivedAnswer> answer) {
+        Map<String, String> headers = new HashMap<>();
+        head.headers()
+                .map()
+                .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(", ", values)));
+        LimitedBody body = new LimitedBody(uri, head.headers());
+        var unused = body.getBody().whenComplete((bytes, failure) -> {
+            if (failure == null) {
+                answers.incrementAndGet(); // first, because the caller may send its next request at once
+                HttpMessage received = new HttpMessage(headers, bytes);
+                retryAfter.note(request, head.statusCode(), received);
+                answer.complete(new ReceivedAnswer(uri, secrets, request, head.statusCode(), received));
+            } else if (failure instanceof TxnException) {
+                answer.completeExceptionally(failure);
+            }
+        });
+        return body;
+    }
+
+    private static boolean isBrokenConnection(Throwable failure) {
+        return failure instanceof IOException
+                && !(failure instanceof ConnectException)
+                && !(failure instanceof HttpTimeoutException)
+                && !(failure instanceof SSLHandshakeException);
+    }
+
+    private TxnException noAnswer(Throwable cause) {
+        if (cause instanceof ConnectException) {
+            return new TxnException(
+                    "No connection to " + uri + ". Check the URL, and that the service is running", cause);
+        }
+        // The JDK quotes a malformed answer, which may repeat the request.
+        String text = cause.toString();
+        String hidden = secrets.hideIn(text);
+        return new TxnException(
+                "No answer from " + uri + ": " + LogText.brief(hidden), hidden.equals(text) ? cause : null);
+    }
+
+    /** Uses HTTP/1.1, because with HTTP/2 all calls would keep waiting on one lost connection. */
+    private HttpRequest toHttp(HttpMessage request) {
+        HttpRequest.Builder http = HttpRequest.newBuilder(uri)
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofByteArray(request.body()));
+        request.headers().forEach(http::header);
+        if (!secrets.isEmpty()) {
+            http.header(HttpProtocol.AUTHORIZATION, secrets.authorization());
+        }
+        return http.build();
+    }
+
+    private TxnException closed() {
+        return new TxnException("The endpoint for " + uri + " is closed", null);
+    }
+
+    /** Lets running and later requests fail. */
+    void close() {
+        clients.close();
+        running.forEach(answer -> answer.completeExceptionally(closed()));
+    }
+}

@@ -1,0 +1,150 @@
+package io.coordkit.txn.outbox;
+
+import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.LogContext;
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.outbox.AsyncDestination;
+import io.coordkit.outbox.Destination;
+import io.coordkit.outbox.Message;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt for one message: calls the destination, and records its answer in the batch. Used by one thread at a time. */
+final class DeliveryAttempt {
+
+    /** What all deliveries to one destination share. */
+    record Target(String name, Destination destination, SenderParts parts, DeliveryFailureReports reports) {
+        boolean isAsync() {
+            return destination instanceof AsyncDestination;
+        }
+    }
+
+    /** Completes with the failure, if there is one. */
+    private final CompletableFuture<Optional<Throwable>> answer = new CompletableFuture<>();
+
+    private final Target target;
+    private final SenderParts parts;
+    private final MessageBatch batch;
+    private final StoredMessage stored;
+    private final Duration limit;
+    private final long began = System.nanoTime();
+
+    DeliveryAttempt(Target target, MessageBatch batch, StoredMessage stored) {
+        this.target = target;
+        this.parts = target.parts();
+        this.batch = batch;
+        this.stored = stored;
+        this.limit = parts.timeLimits().after(stored.lastError());
+    }
+
+    /** Calls the destination, and returns whether it has answered. Only an {@link AsyncDestination} answers later. */
+    boolean call() {
+        inTrace(() -> {
+            try {
+                Optional<Message> message = read();
+                if (message.isPresent()) {
+                    send(message.get());
+                } else {
+                    batch.end(null); // the claim is lost, and the batch now ignores the answer
+                    answered(null);
+                }
+            } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
+                answered(e);
+            }
+        });
+        return answer.isDone();
+    }
+
+    private Optional<Message> read() {
+        return Optional.ofNullable(stored.body())
+                .or(() -> parts.claims().body(batch.claim, stored.number()))
+                .map(body -> Message.of(
+                                stored.id(), target.name(), stored.key().text().orElse(null), body)
+                        .withAttempt(stored.failures() + 1)
+                        .withTraceparent(stored.traceparent()));
+    }
+
+    private void send(Message message) throws Exception {
+        if (target.destination() instanceof AsyncDestination async) {
+            var stage = parts.framework().call(target.name(), () -> async.send(message));
+            var unused = Objects.requireNonNull(stage, "The destination has returned null instead of a stage")
+                    .whenComplete((result, failure) -> answered(unwrapped(failure)));
+        } else {
+            parts.framework().call(target.name(), () -> CallLimit.announce(limit, () -> deliver(message)));
+            answered(null);
+        }
+    }
+
+    private boolean deliver(Message message) throws Exception {
+        target.destination().deliver(message);
+        WorkGate.requireNotExpired();
+        return true;
+    }
+
+    private static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    private void answered(@Nullable Throwable failure) {
+        answer.complete(Optional.ofNullable(failure));
+    }
+
+    /** The action may run on a thread of the destination, so it must not block. */
+    void whenAnswered(Runnable action) {
+        var unused = answer.thenRun(action);
+    }
+
+    /** Records the answer, which must have arrived. */
+    void finish() {
+        inTrace(() -> answer.join().ifPresentOrElse(this::failed, this::succeeded));
+    }
+
+    private void succeeded() {
+        long now = System.nanoTime();
+        Duration took = Duration.ofNanos(now - began);
+        if (batch.succeeded()) {
+            SharedPool.answered();
+            Thread.interrupted(); // the destination's own interrupt must not fail the next message
+            Duration sinceSent = Duration.ofMillis(Math.max(0, stored.readMillis() - stored.createdMillis()))
+                    .plusNanos(now - batch.claimed);
+            parts.observer()
+                    .on(new OutboxEvents.MessageDelivered(
+                            target.name(), stored.id(), stored.failures() + 1, took, sinceSent));
+        } else if (batch.error().isPresent()) {
+            target.reports().returnedLate(stored, took);
+        }
+    }
+
+    private void failed(Throwable thrown) {
+        if (parts.gate().hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
+            batch.end(null);
+            return;
+        }
+        // A transport has the same time limit, and may notice its end before the sender does.
+        boolean isLate = !target.isAsync() && System.nanoTime() - began >= limit.toNanos();
+        Throwable failure = LogText.printable(thrown);
+        String error = isLate ? DeliveryTimeLimits.error(limit) : DeliveryFailureReports.describe(failure);
+        if (!batch.end(error)) {
+            return;
+        }
+        if (isLate) {
+            target.reports().timedOut(stored, error);
+        } else {
+            target.reports().failed(stored, error, failure);
+        }
+    }
+
+    private void inTrace(Runnable task) {
+        if (stored.traceparent().isEmpty()) {
+            task.run();
+        } else {
+            new LogContext(stored.id(), stored.traceparent()).run(task);
+        }
+    }
+}

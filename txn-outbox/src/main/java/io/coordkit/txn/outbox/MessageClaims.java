@@ -1,0 +1,142 @@
+package io.coordkit.txn.outbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.coordkit.BackendUnreachableException;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.outbox.internal.StoppedMessages;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads, claims and acknowledges messages. Each statement commits by itself, so a process that is paused holds no lock.
+ * After the claim, each write applies only to the rows that still have this claim. Leases are measured by the database's
+ * clock.
+ *
+ * <p>All methods throw a {@link BackendUnreachableException} if the database fails. Thread-safe.
+ */
+final class MessageClaims {
+    /** Larger bodies are read one by one, which limits the memory for claimed messages. */
+    private static final int SMALL_BODY = 4096;
+
+    private static final String FAILED = "claim = NULL, failures = failures + 1, last_error = ?, due_ms = ";
+    private static final SqlRetryPolicy REPEATS = SqlRetryPolicy.afterContention(Duration.ofSeconds(2));
+
+    private final SqlExecutor executor;
+    private final OutboxSql sql;
+    private final long leaseMillis;
+
+    MessageClaims(SqlExecutor executor, OutboxSql sql, Duration lease) {
+        this.executor = executor;
+        this.sql = sql;
+        this.leaseMillis = lease.toMillis();
+    }
+
+    /** Returns messages in the order of keys and numbers. The first message of each key is its oldest one. */
+    List<StoredMessage> page(String destination, MessageKey from, int limit) {
+        String query = "SELECT seq, id, message_key, failures, due_ms, traceparent, created_ms, " + sql.now
+                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN " + sql.body + " END,"
+                + " claim, CASE WHEN due_ms <= " + sql.now + " THEN last_error END FROM "
+                + sql.byKey()
+                + " WHERE destination = ? AND message_key >= ? ORDER BY destination, message_key, seq LIMIT " + limit;
+        return call(session -> session.list(MessageClaims::stored, query, destination, from.bytes()));
+    }
+
+    private static StoredMessage stored(ResultSet row) throws SQLException {
+        long now = row.getLong(8);
+        long claim = row.getLong(10);
+        boolean isAbandoned = !row.wasNull() && row.getLong(5) != 0;
+        byte[] bytes = row.getBytes(11);
+        String error = bytes == null ? "" : new String(bytes, UTF_8);
+        return new StoredMessage(
+                row.getLong(1),
+                row.getString(2),
+                new MessageKey(row.getBytes(3)),
+                row.getInt(4),
+                error,
+                claim,
+                DeliveryCrashes.count(claim, isAbandoned, error),
+                row.getLong(5) <= now,
+                Objects.requireNonNullElse(row.getString(6), ""),
+                row.getBytes(9),
+                row.getLong(7),
+                now);
+    }
+
+    /** Claims those of the messages that are still due, and returns their numbers. */
+    Set<Long> claim(long claim, List<Long> numbers) {
+        String among = " WHERE " + sql.among(numbers);
+        String update = "UPDATE " + sql.byNumber() + " SET claim = ?, due_ms = " + sql.now + " + ?" + among
+                + " AND due_ms <= " + sql.now;
+        Object which = sql.numbers(numbers);
+        return new HashSet<>(call(session -> session.update(update, claim, leaseMillis, which) == numbers.size()
+                ? numbers
+                : session.list(
+                        row -> row.getLong(1),
+                        "SELECT seq FROM " + sql.byNumber() + among + " AND claim = ?",
+                        which,
+                        claim)));
+    }
+
+    /** Returns the body of a message. Empty if the claim is lost. */
+    Optional<byte[]> body(long claim, long number) {
+        String query = "SELECT " + sql.body + " FROM " + sql.byNumber() + " WHERE seq = ? AND claim = ?";
+        return call(session -> session.first(row -> row.getBytes(1), query, number, claim));
+    }
+
+    /** Extends the lease of those messages that still have this claim. */
+    void renew(long claim, List<Long> numbers) {
+        update("due_ms = " + sql.now + " + ?", List.of(leaseMillis), claim, numbers);
+    }
+
+    /** Deletes messages that were delivered. */
+    void acknowledge(long claim, List<Long> numbers) {
+        write(sql.delete(), List.of(), claim, numbers);
+    }
+
+    /** Gives back messages that were not tried. Their count of deaths stays as it was. */
+    void release(long claim, List<Long> numbers) {
+        update(
+                DeliveryCrashes.before(claim) == 0 ? "claim = NULL, due_ms = 0" : "due_ms = 0",
+                List.of(),
+                claim,
+                numbers);
+    }
+
+    /** Records a failed attempt, and the wait before the next one. */
+    void fail(long claim, List<Long> numbers, String error, Duration wait) {
+        update(FAILED + sql.now + " + ?", List.of(error.getBytes(UTF_8), wait.toMillis()), claim, numbers);
+    }
+
+    /** Lets a message wait for an operator. Returns false if its claim has changed or was renewed. */
+    boolean stop(StoredMessage message) {
+        String update = "UPDATE " + sql.byNumber() + " SET " + FAILED + "? WHERE seq = ? AND claim = ? AND due_ms <= "
+                + sql.now;
+        byte[] error = DeliveryCrashes.ERROR.getBytes(UTF_8);
+        long never = StoppedMessages.NEXT_ATTEMPT.toEpochMilli();
+        return call(session -> session.update(update, error, never, message.number(), message.claim())) == 1;
+    }
+
+    private void update(String changes, List<Object> values, long claim, List<Long> numbers) {
+        write("UPDATE " + sql.byNumber() + " SET " + changes, values, claim, numbers);
+    }
+
+    private void write(String beginning, List<Object> values, long claim, List<Long> numbers) {
+        if (numbers.isEmpty()) {
+            return;
+        }
+        String statement = beginning + " WHERE " + sql.among(numbers) + " AND claim = ?";
+        call(session -> session.update(statement, values, sql.numbers(numbers), claim));
+    }
+
+    private <T> T call(SqlExecutor.Work<T> work) {
+        return executor.call(REPEATS, session -> session.sendingFirst(sql.forDeliveries(), () -> work.run(session)));
+    }
+}

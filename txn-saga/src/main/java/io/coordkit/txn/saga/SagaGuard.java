@@ -1,0 +1,122 @@
+package io.coordkit.txn.saga;
+
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.saga.spi.SagaCall;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.spi.TryReply;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * Decides whether the business logic of a participant has to run. Each call first inserts the row of its step. The
+ * primary key makes concurrent calls wait for each other.
+ *
+ * <table>
+ * <caption>What happens at a call, by the state of its step</caption>
+ * <tr><th></th><th>no row</th><th>done</th><th>refused</th><th>compensated</th></tr>
+ * <tr><td>action</td><td>run</td><td>stored result</td><td>stored refusal</td><td>late</td></tr>
+ * <tr><td>compensation</td><td>record only</td><td>run</td><td>done</td><td>done</td></tr>
+ * </table>
+ *
+ * <p>A refusal rolls back the business writes together with the row. A second transaction then stores the refusal, and
+ * only then is it sent. If a repeated call has written the row in between, the answer is that of the row.
+ *
+ * <p>A row is deleted a retention after the end of its run. Each call was sent before that end. So a call that finds no
+ * row, and is younger than half the retention, is really the first one. The other half allows for wrong clocks. The age
+ * is checked after the insert, because this thread could be paused between a check and the insert.
+ *
+ * <p>Thread-safe. Source: the sub-transaction barrier of DTM.
+ */
+final class SagaGuard {
+    private final SagaGuardTable table;
+    private final UserCodeRunner runner;
+    private final ParticipantLogic<?, ?> logic;
+    private final Duration oldestCall;
+    private final InstantSource clock = InstantSource.system();
+
+    SagaGuard(SagaGuardTable table, UserCodeRunner runner, ParticipantLogic<?, ?> logic, Duration retention) {
+        this.table = table;
+        this.runner = runner;
+        this.logic = logic;
+        this.oldestCall = retention.dividedBy(2);
+    }
+
+    TryReply act(SagaCall call) throws SQLException {
+        try {
+            return actOnce(call, SagaGuardRow.DONE, local -> runAction(local, call));
+        } catch (RefusedException e) {
+            BranchReply.Refused refusal = e.toReply();
+            return refusal.code() == BranchReply.Code.BUSINESS && !call.isForwardOnly()
+                    ? storeRefusal(call, refusal)
+                    : TryReply.of(refusal);
+        }
+    }
+
+    private TryReply runAction(LocalTransaction local, SagaCall call) throws SQLException {
+        Optional<Payload> result = logic.act(local, call, mark(call));
+        if (result.isPresent()) {
+            table.storeResult(local.sql(), call, result.get());
+        }
+        return SagaGuardRow.done(result);
+    }
+
+    private TryReply storeRefusal(SagaCall call, BranchReply.Refused refusal) throws SQLException {
+        BranchReply.Refused cut = new BranchReply.Refused(
+                        refusal.code(), Decision.abort(refusal.reason()).reason())
+                .withBusinessCode(refusal.businessCode());
+        try {
+            return actOnce(call, SagaGuardRow.REFUSED, local -> {
+                table.storeRefusal(local.sql(), call, cut);
+                return TryReply.of(cut);
+            });
+        } catch (RefusedException tooOld) {
+            return TryReply.of(tooOld.toReply());
+        }
+    }
+
+    private TryReply actOnce(SagaCall call, int state, UserCodeRunner.Work<TryReply> first) throws SQLException {
+        return runner.run(call.sagaId(), local -> {
+            SagaGuardRow row = insertOrRead(local, call, state).orElse(null);
+            return row == null
+                    ? first.run(local)
+                    : row.obstacle(call, logic.name()).orElseGet(() -> row.answerAgain(call));
+        });
+    }
+
+    TryReply compensate(SagaCall call) throws SQLException {
+        try {
+            return runner.run(call.sagaId(), local -> {
+                Optional<SagaGuardRow> row = insertOrRead(local, call, SagaGuardRow.COMPENSATED);
+                Optional<TryReply> obstacle = row.flatMap(found -> found.obstacle(call, logic.name()));
+                if (obstacle.isEmpty() && row.isPresent() && row.get().state() == SagaGuardRow.DONE) {
+                    table.storeCompensated(local.sql(), call);
+                    logic.compensate(local, call, mark(call), row.get());
+                }
+                return obstacle.orElse(SagaGuardRow.done(Optional.empty()));
+            });
+        } catch (RefusedException e) {
+            return TryReply.of(e.toReply());
+        }
+    }
+
+    private Optional<SagaGuardRow> insertOrRead(LocalTransaction local, SagaCall call, int state) throws SQLException {
+        Optional<SagaGuardRow> row = table.insertOrRead(local, call, state);
+        if (row.isEmpty() && call.sentAt().isBefore(clock.instant().minus(oldestCall))) {
+            throw new RefusedException(
+                    BranchReply.Code.LATE_TRY,
+                    call + " was sent at " + call.sentAt() + ", more than " + oldestCall + " ago. Its saga may have"
+                            + " ended. If the saga is still open, correct the clocks of both services");
+        }
+        return row;
+    }
+
+    private LocalTransaction.Mark mark(SagaCall call) {
+        return (sql, inDoubt) -> table.doubt(sql, call, inDoubt);
+    }
+}

@@ -1,0 +1,233 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
+import io.coordkit.lock.MultiHold;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.BranchReply.Code;
+import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.tcc.StepHandles.Business;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether the business logic of a call has to run. The guard works inside the participant's local transaction.
+ *
+ * <h2>The row</h2>
+ *
+ * Each branch has one row in the guard table, with its last operation, the hash of the payload, and the highest epoch.
+ * The epoch is a number in each call. It rises when another coordinator takes over the transaction. Try and cancel
+ * first insert the row or, if it exists, increase its counter {@code seen}. The primary key makes concurrent calls wait
+ * for each other before any of them has read the row. Confirm and cancel change the row only if it is tried and admits
+ * the call. So the usual try and the usual confirm each take one statement. Only if that statement does not find the
+ * usual state, the guard reads and locks the row.
+ *
+ * <table>
+ * <caption>What happens at a call, by the state of its branch</caption>
+ * <tr><th></th><th>no row</th><th>tried</th><th>confirmed</th><th>cancelled</th></tr>
+ * <tr><td>try</td><td>run</td><td>done</td><td>done</td><td>late</td></tr>
+ * <tr><td>confirm</td><td>wrong, or old</td><td>run</td><td>done</td><td>wrong</td></tr>
+ * <tr><td>cancel</td><td>record only</td><td>run</td><td>wrong</td><td>done</td></tr>
+ * </table>
+ *
+ * <p>In the table, "run" means that the business logic runs. "Done" and "record only" mean that the call succeeds
+ * without it. "Late" and "wrong" mean that the call is refused.
+ *
+ * <p>The row's key is only the gid and the number. So a call can meet the row of another log, participant or request;
+ * see {@link OtherBranchException}.
+ *
+ * <p>A confirm without a row is old if the transaction's deadline is older than the retention. The branch was confirmed
+ * then, and its row was deleted. So the call succeeds. Rows of tried branches are never deleted.
+ *
+ * <p>A try is late if the cancel of its branch came first. It is refused, because its reservation would never be given
+ * back. To recognise late tries, a cancel without a try also writes a row. A refusal rolls back the local transaction,
+ * including the counter.
+ *
+ * <p>If the try returns a result, one more statement stores it in the row. Repeated tries, the confirm and the cancel
+ * read it from there. It stays until the row is deleted.
+ *
+ * <p>A branch is in doubt if a stored procedure has committed in the middle of an operation. The operation may then be
+ * done in part. So the branch refuses every call, and an operator must check it. The same applies if its confirm or
+ * cancel is stopped; see {@link RepeatedEnds}.
+ *
+ * <p>Thread-safe if the participant is. Sources: the sub-transaction barrier of DTM, which has one row for each
+ * operation; the epochs of Lamport's Paxos, as a fence against a replaced coordinator.
+ */
+final class TccGuard<Q, R> {
+    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+
+    private final TccGuardTable table;
+    private final TccSteps<Q, R> steps;
+    private final StepCodecs<Q, R> codecs;
+    private final Set<String> homes;
+    private final StepHandles handles = new StepHandles();
+
+    /** @param homes the names of the logs that the participant can ask for outcomes; empty if it asks none */
+    TccGuard(TccGuardTable table, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs, Set<String> homes) {
+        this.homes = Set.copyOf(homes);
+        this.table = table;
+        this.steps = steps;
+        this.codecs = codecs;
+    }
+
+    boolean hasResults() {
+        return codecs.hasResults();
+    }
+
+    /**
+     * Carries out the call, unless it is refused.
+     *
+     * @param holds the locks around a try; null if there are none
+     * @throws RefusedException if the call is refused; the caller must roll back
+     */
+    TryReply carryOut(LocalTransaction local, BranchCall call, @Nullable MultiHold holds) throws SQLException {
+        Optional<Payload> result = Optional.empty();
+        switch (call.operation()) {
+            case TRY -> result = reserve(local, call, holds);
+            case CONFIRM -> confirm(local, call);
+            case CANCEL -> cancel(local, call);
+            case CAN_COMMIT, PRE_COMMIT -> throw notThreePhase(call);
+        }
+        return result.map(TryReply::done).orElseGet(() -> TryReply.of(new BranchReply.Done()));
+    }
+
+    static RefusedException notThreePhase(BranchCall call) {
+        return new RefusedException(
+                Code.UNSUPPORTED, call + " came to a participant that does not support three-phase commits");
+    }
+
+    /** Refuses a try whose log the participant cannot ask, unless it asks none. */
+    static void requireHome(Set<String> homes, BranchCall call) {
+        String home = call.origin().home();
+        if (!homes.isEmpty() && !homes.contains(home)) {
+            throw new RefusedException(
+                    Code.UNSUPPORTED,
+                    call + " comes from log '" + home
+                            + "', which this participant cannot ask for the outcome. It can only ask " + homes
+                            + ". Correct the log's name on the coordinators, by name(...) of Coordkit.on, home(...) or the setting"
+                            + " coordkit.tcc.home, or add asks(...) for that log to the participant");
+        }
+    }
+
+    /** Refuses a confirm that has found no row, unless the row may have been deleted. */
+    static void requireDeleted(TccGuardTable table, Statements sql, BranchCall call) throws SQLException {
+        if (!table.mayBeDeleted(sql, call)) {
+            throw new RefusedException(Code.WRONG_STATE, call + " found no try to confirm");
+        }
+        log.warn(
+                "{} succeeds without proof: its transaction is older than the retention, so the branch was"
+                        + " confirmed before and its row deleted",
+                call);
+    }
+
+    private Optional<Payload> reserve(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
+            throws SQLException {
+        requireHome(homes, call);
+        TccGuardRow row = local.insertFirst(() -> table.insert(local.sql(), call, TccGuardRow.State.TRIED))
+                ? null
+                : table.existing(local.sql(), call);
+        if (row == null || row.isNew()) {
+            return runTry(local, call, holds);
+        }
+        row.admit(call);
+        if (row.state() == TccGuardRow.State.CANCELLED) {
+            throw new RefusedException(Code.LATE_TRY, call + " came after the cancel of its branch");
+        }
+        if (!row.isLateRepeat(call)) {
+            table.write(local.sql(), call, row.state());
+        }
+        return storedResult(local, call);
+    }
+
+    private Optional<Payload> runTry(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
+            throws SQLException {
+        Optional<R> returned = GuardedCalls.refusingForbidden(
+                call,
+                () -> lend(local, call, lent -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call))));
+        Optional<Payload> result = codecs.write(call, returned.orElse(null));
+        if (result.isPresent()) {
+            table.storeResult(local.sql(), call, result.get());
+        }
+        if (holds != null) {
+            local.last(holds::check);
+        }
+        return result;
+    }
+
+    /** Participants without results never use the column, so their table need not have it. */
+    private Optional<Payload> storedResult(LocalTransaction local, BranchCall call) throws SQLException {
+        return hasResults() ? table.result(local.sql(), call) : Optional.empty();
+    }
+
+    private void confirm(LocalTransaction local, BranchCall call) throws SQLException {
+        if (table.endTried(local.sql(), call, TccGuardRow.State.CONFIRMED) || confirmAfterReading(local, call)) {
+            mustNotRefuse(local, call, steps::onConfirm);
+        }
+    }
+
+    /** Returns whether the business logic must run. The try may have committed after the update found no row. */
+    private boolean confirmAfterReading(LocalTransaction local, BranchCall call) throws SQLException {
+        TccGuardRow row = table.find(local.sql(), call).orElse(null);
+        if (row == null) {
+            requireDeleted(table, local.sql(), call);
+            return false;
+        }
+        row.admit(call);
+        if (row.state() == TccGuardRow.State.CANCELLED) {
+            throw new RefusedException(Code.WRONG_STATE, call + " found its branch cancelled");
+        }
+        table.write(local.sql(), call, TccGuardRow.State.CONFIRMED);
+        return row.state() == TccGuardRow.State.TRIED;
+    }
+
+    /** Inserts first, because on MySQL an update of a missing row would lock the gap, and stop other branches. */
+    private void cancel(LocalTransaction local, BranchCall call) throws SQLException {
+        if (table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
+            return;
+        }
+        if (table.endTried(local.sql(), call, TccGuardRow.State.CANCELLED) || cancelAfterReading(local, call)) {
+            mustNotRefuse(local, call, steps::onCancel);
+        }
+    }
+
+    /** Returns whether the business logic must run. */
+    private boolean cancelAfterReading(LocalTransaction local, BranchCall call) throws SQLException {
+        TccGuardRow row = table.existing(local.sql(), call);
+        row.admit(call);
+        if (row.state() == TccGuardRow.State.CONFIRMED) {
+            throw new RefusedException(Code.WRONG_STATE, call + " found its branch confirmed");
+        }
+        table.write(local.sql(), call, TccGuardRow.State.CANCELLED);
+        return row.state() == TccGuardRow.State.TRIED;
+    }
+
+    /**
+     * Runs the business logic of a confirm or cancel. If the logic refuses, this counts as a failure, and the call is
+     * repeated.
+     */
+    private void mustNotRefuse(LocalTransaction local, BranchCall call, TccSteps.End<Q, R> step) throws SQLException {
+        R result = codecs.read(call, storedResult(local, call));
+        try {
+            lend(local, call, lent -> {
+                step.run(new StepContext(call, lent, null), codecs.request(call), result);
+                return result;
+            });
+        } catch (RefusedException e) {
+            throw new TxnException(call + " was refused by the participant; only a try may be refused", e);
+        }
+    }
+
+    private Optional<R> lend(LocalTransaction local, BranchCall call, Business<R> business) throws SQLException {
+        local.protect((sql, inDoubt) -> table.doubt(sql, call, inDoubt));
+        return local.lend(connection -> handles.run(local, connection, call, business));
+    }
+}
