@@ -2,6 +2,7 @@ package io.coordkit.lock;
 
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.Threads;
+import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;

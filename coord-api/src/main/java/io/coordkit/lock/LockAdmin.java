@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.LogText;
+import io.coordkit.lock.internal.engine.LockArguments;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.coordkit.observe.CoordEvent.LockForced;

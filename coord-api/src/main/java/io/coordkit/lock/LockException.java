@@ -1,6 +1,7 @@
 package io.coordkit.lock;
 
 import io.coordkit.CoordException;
+import io.coordkit.lock.internal.engine.LockArguments;
 import org.jspecify.annotations.Nullable;
 
 /** A failure that concerns one lock, which {@link #lockName} names. */

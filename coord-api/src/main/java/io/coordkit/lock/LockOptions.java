@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 
 /**
@@ -16,8 +17,6 @@ import java.time.Duration;
  *     {@link LockGuarantee#FAIR}
  */
 public record LockOptions(Duration ttl, int handOvers, boolean fair) {
-    private static final Duration MIN_TTL = Duration.ofMillis(100);
-    private static final Duration MAX_TTL = Duration.ofDays(1);
 
     /** TTL 30 s, 64 local hand-overs, not fair. */
     public static final LockOptions DEFAULTS = new LockOptions(Duration.ofSeconds(30), 64);
@@ -28,19 +27,13 @@ public record LockOptions(Duration ttl, int handOvers, boolean fair) {
     }
 
     public LockOptions {
-        requireTtl("ttl", ttl);
+        LockArguments.requireTtl("ttl", ttl);
         if (handOvers < 0 || handOvers > 1023) {
             throw new IllegalArgumentException("handOvers must be between 0 and 1023, was " + handOvers);
         }
     }
 
     /** @param name the name of the duration in the message */
-    static void requireTtl(String name, Duration ttl) {
-        if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-            throw new IllegalArgumentException(
-                    name + " must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
-        }
-    }
 
     /** Returns these options with another TTL. */
     public LockOptions withTtl(Duration newTtl) {

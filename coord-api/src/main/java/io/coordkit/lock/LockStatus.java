@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.lock.internal.engine.LockEngine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -33,6 +34,6 @@ public record LockStatus(
      * more.
      */
     public long leastToken() {
-        return grant << LockRequest.HAND_OVER_BITS;
+        return grant << LockEngine.HAND_OVER_BITS;
     }
 }

@@ -79,7 +79,7 @@ public final class Locks {
             backend.close();
             DryRun.end(settings);
         }
-        return new StandardLockClient(backend, options, LockRuntime.standard(observer));
+        return new BackendLockClient(backend, options, LockRuntime.standard(observer));
     }
 
     private static Supplier<LockBackend> byUri(String uri, Settings settings) {
@@ -144,6 +144,6 @@ public final class Locks {
             backend.close();
             throw e;
         }
-        return new StandardLockClient(backend, options, runtime);
+        return new BackendLockClient(backend, options, runtime);
     }
 }

@@ -1,5 +1,7 @@
 package io.coordkit.lock;
 
+import io.coordkit.lock.internal.engine.CombinedWait;
+import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

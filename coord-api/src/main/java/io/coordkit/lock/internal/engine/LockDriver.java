@@ -1,6 +1,7 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.LogText;
+import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordEvent;
@@ -33,7 +34,7 @@ final class LockDriver implements LockEffects {
     private static final Logger log = LoggerFactory.getLogger(LockDriver.class);
 
     private final LockId id;
-    private final StandardLockClient client;
+    private final LockEngine client;
     private final LockTiming timing;
     private final ReentrantLock guard = new ReentrantLock();
     private final EffectQueue effects = new EffectQueue();
@@ -41,7 +42,7 @@ final class LockDriver implements LockEffects {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable LockRequest watched;
 
-    LockDriver(LockId id, StandardLockClient client) {
+    LockDriver(LockId id, LockEngine client) {
         this.id = id;
         this.client = client;
         FixedLease lease = id.lease();

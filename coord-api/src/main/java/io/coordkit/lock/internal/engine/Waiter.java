@@ -1,5 +1,7 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.Mutex;
 import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #isReceived}.
  */
 final class LockRequest {
-    static final int HAND_OVER_BITS = 10;
     private static final Duration SILENCE = Duration.ofMillis(750);
 
     private enum Phase {
@@ -197,7 +197,7 @@ final class LockRequest {
     }
 
     long token() {
-        return (grant << HAND_OVER_BITS) | handOvers;
+        return (grant << LockEngine.HAND_OVER_BITS) | handOvers;
     }
 
     /** Returns how long the lock is certainly still held, even if no renewal succeeds. */
@@ -217,7 +217,10 @@ final class LockRequest {
         return allowed;
     }
 
-    /** Reports the loss of the lock at its current deadline. For leases, which the {@link RenewalWatchdog} does not renew. */
+    /**
+     * Reports the loss of the lock at its current deadline. For leases, which the {@link RenewalWatchdog} does not
+     * renew.
+     */
     void endAtDeadline() {
         cancelTimer();
         schedule(remaining(), LockState::loseIfExpired);

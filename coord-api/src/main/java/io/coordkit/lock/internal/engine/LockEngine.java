@@ -1,8 +1,12 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
-import io.coordkit.ConfigurationException;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.Threads;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockException;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.LockRuntime;
+import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordEvent.LockRequested;
@@ -23,11 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link LockClient} for all backends. It has one {@link LockDriver} for each lock in use, and one {@link RenewalWatchdog}
- * for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its own {@link LockDriver},
- * and so its own place in the store's queue. Thread-safe.
+ * The locks of one {@link LockClient}. It has one {@link LockDriver} for each lock in use, and one
+ * {@link RenewalWatchdog} for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its
+ * own {@link LockDriver}, and so its own place in the store's queue. Thread-safe.
  */
-final class StandardLockClient implements LockClient {
+public final class LockEngine {
+    /** The low bits of a fencing token, which count the hand-overs within one client. */
+    public static final int HAND_OVER_BITS = 10;
+
     private static final Logger log = LoggerFactory.getLogger(LockClient.class);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
     private static final int LOGGED_NAMES = 10;
@@ -40,6 +47,7 @@ final class StandardLockClient implements LockClient {
     final LockBackend backend;
     final LockOptions options;
     final LockRuntime runtime;
+    final Function<LockException, String> detail;
     final CoordObserver observer;
     final LockTiming timing;
     final RenewalWatchdog watchdog;
@@ -51,10 +59,13 @@ final class StandardLockClient implements LockClient {
     private final Threads threads = Threads.ofOpener();
     private volatile boolean closed;
 
-    StandardLockClient(LockBackend backend, LockOptions options, LockRuntime runtime) {
+    /** The function {@code detail} returns the message of an exception without the lock's name. */
+    public LockEngine(
+            LockBackend backend, LockOptions options, LockRuntime runtime, Function<LockException, String> detail) {
         this.backend = backend;
         this.options = options;
         this.runtime = runtime;
+        this.detail = detail;
         this.observer = runtime.observer().forBackend(backend.name());
         this.timing = new LockTiming(runtime.scheduler(), options.ttl());
         this.watchdog = new RenewalWatchdog(this);
@@ -62,34 +73,20 @@ final class StandardLockClient implements LockClient {
         exit.register();
     }
 
-    @Override
     public Mutex mutex(String name) {
-        return new ClientMutex(this, LockId.mutex(LockArguments.check(name)));
+        return new ClientMutex(this, LockId.mutex(name));
     }
 
-    @Override
-    public ReadWriteMutex readWrite(String name) {
-        LockArguments.check(name);
-        if (backend.readWrite().isEmpty()) {
-            guarantees().require(Set.of(LockGuarantee.READ_WRITE));
-        }
-        return new ReadWriteMutex(
-                new ClientMutex(this, new LockId(name, LockId.Kind.READ, null)),
-                new ClientMutex(this, new LockId(name, LockId.Kind.WRITE, null)));
+    public Mutex readLock(String name) {
+        return new ClientMutex(this, new LockId(name, LockId.Kind.READ, null));
     }
 
-    @Override
-    public LockAdmin admin() {
-        String name = backend.name();
-        return backend.admin()
-                .map(admin -> new LockAdmin(name, admin, observer))
-                .orElseThrow(() ->
-                        new ConfigurationException("Lock backend '" + name + "' does not support lock administration"));
+    public Mutex writeLock(String name) {
+        return new ClientMutex(this, new LockId(name, LockId.Kind.WRITE, null));
     }
 
-    @Override
-    public LockGuarantees guarantees() {
-        return backend.guarantees();
+    public CoordObserver observer() {
+        return observer;
     }
 
     /** Puts a waiter into the queue of the lock that it waits for. */
@@ -184,7 +181,6 @@ final class StandardLockClient implements LockClient {
                 shared.values().stream(), separate.values().stream().flatMap(Set::stream));
     }
 
-    @Override
     public void close() {
         if (closed) {
             return;

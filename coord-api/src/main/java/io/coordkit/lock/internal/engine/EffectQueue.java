@@ -1,4 +1,4 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.Mutex;
 import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import java.util.ArrayDeque;
 import java.util.Deque;

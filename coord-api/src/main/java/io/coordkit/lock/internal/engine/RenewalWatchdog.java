@@ -1,4 +1,4 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
@@ -14,17 +14,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Renews every lock that a client holds, a third of the TTL after the last renewal. Renewals that are due together are
  * sent in one batch. The watchdog also marks locks as lost when their deadline passes. One timer serves all locks. It
- * ticks four times per renewal interval, and only while the client holds a lock. Locks with a {@link FixedLease} are not
- * renewed, and have timers of their own. Thread-safe.
+ * ticks four times per renewal interval, and only while the client holds a lock. Locks with a {@link FixedLease} are
+ * not renewed, and have timers of their own. Thread-safe.
  */
 final class RenewalWatchdog {
-    private final StandardLockClient client;
+    private final LockEngine client;
     private final Duration tick;
     private final Duration interval;
     private final Map<LockRequest, LockDriver> watched = new ConcurrentHashMap<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
 
-    RenewalWatchdog(StandardLockClient client) {
+    RenewalWatchdog(LockEngine client) {
         this.client = client;
         this.tick = client.options.ttl().dividedBy(12);
         // Half a tick less than a third of the TTL, so that locks are renewed at the tick nearest to that third.

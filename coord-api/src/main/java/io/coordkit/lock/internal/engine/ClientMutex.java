@@ -1,6 +1,11 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.AsyncAttempt;
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockTimeoutException;
+import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.LockedBody;
+import io.coordkit.lock.Mutex;
 import io.coordkit.time.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * state of the lock.
  */
 final class ClientMutex implements Mutex, AsyncAttempt {
-    private final StandardLockClient client;
+    private final LockEngine client;
     private final LockId id;
     private final String name;
 
-    ClientMutex(StandardLockClient client, LockId id) {
+    ClientMutex(LockEngine client, LockId id) {
         this.client = client;
         this.id = id;
         this.name = id.name();
@@ -196,7 +201,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     /** Returns the same failure with the stack trace of the calling thread, so that the log shows which call failed. */
     private RuntimeException rethrow(ExecutionException e) {
         if (e.getCause() instanceof LockUnreachableException unreachable) {
-            return new LockUnreachableException(name, unreachable.detail(), unreachable.getCause());
+            return new LockUnreachableException(name, client.detail.apply(unreachable), unreachable.getCause());
         }
         if (e.getCause() instanceof IllegalStateException closed) {
             return new IllegalStateException(closed.getMessage(), closed);

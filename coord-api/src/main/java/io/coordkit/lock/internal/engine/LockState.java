@@ -1,7 +1,8 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.LogText;
-import io.coordkit.lock.PendingRelease.Busy;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.internal.engine.PendingRelease.Busy;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;

@@ -1,5 +1,6 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.Mutex;
 import io.coordkit.observe.CoordEvent;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,9 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordEvent.LockCallFailed;
 import java.time.Duration;

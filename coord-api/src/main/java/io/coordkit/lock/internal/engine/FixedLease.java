@@ -1,4 +1,4 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import java.time.Duration;
 
@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 record FixedLease(Duration atLeast, Duration atMost) {
     FixedLease {
-        LockOptions.requireTtl("atMost", atMost);
+        LockArguments.requireTtl("atMost", atMost);
         if (atLeast.isNegative() || atLeast.compareTo(atMost) > 0) {
             throw new IllegalArgumentException(
                     "atLeast must be between PT0S and atMost (" + atMost + "), was " + atLeast);

@@ -1,4 +1,4 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A request for a lock with a {@link FixedLease}. It first gets the lock with the normal TTL, and then asks the store to
- * keep the lock for the whole lease. If the first answer is lost, the lock is therefore blocked only for one TTL.
+ * A request for a lock with a {@link FixedLease}. It first gets the lock with the normal TTL, and then asks the store
+ * to keep the lock for the whole lease. If the first answer is lost, the lock is therefore blocked only for one TTL.
  *
  * <p>If the lock is released before its minimum time has passed, the store keeps it for the rest of that time. Nobody
  * has the lock then, and no client is needed to end it. If this client still exists at the end, it releases the lock,

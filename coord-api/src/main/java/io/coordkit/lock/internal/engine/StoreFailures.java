@@ -1,4 +1,4 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;

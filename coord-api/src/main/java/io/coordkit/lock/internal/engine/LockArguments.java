@@ -1,4 +1,4 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.LogText;
 import java.nio.CharBuffer;
@@ -6,14 +6,16 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Checks the names of locks, and how long callers want to wait for them. */
-final class LockArguments {
+/** Checks the names and TTLs of locks, and how long callers want to wait for them. */
+public final class LockArguments {
     private static final int MAX_BYTES = 1024;
+    private static final Duration MIN_TTL = Duration.ofMillis(100);
+    private static final Duration MAX_TTL = Duration.ofDays(1);
     static final Duration MAX_WAIT = Duration.ofDays(366);
 
     private LockArguments() {}
 
-    static String check(String name) {
+    public static String check(String name) {
         int bytes;
         try {
             bytes = StandardCharsets.UTF_8
@@ -31,14 +33,21 @@ final class LockArguments {
     }
 
     /** Returns the name for use in a log line. Control characters, such as line ends, are escaped. */
-    static String printable(String name) {
+    public static String printable(String name) {
         return LogText.escape(name);
     }
 
-    static Duration checkWait(Duration wait) {
+    public static Duration checkWait(Duration wait) {
         if (wait.isZero() || wait.isNegative() || wait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException("wait must be longer than zero and at most 366 days, was " + wait);
         }
         return wait;
+    }
+
+    public static void requireTtl(String name, Duration ttl) {
+        if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
+            throw new IllegalArgumentException(
+                    name + " must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
+        }
     }
 }

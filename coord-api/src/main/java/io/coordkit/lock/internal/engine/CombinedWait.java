@@ -1,5 +1,8 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.CountingSemaphore;
+import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.MultiLock;
 import java.time.Duration;
 
 /**
@@ -7,31 +10,31 @@ import java.time.Duration;
  * {@link MultiLock}. Such a call sends several requests, one after the other. So the last of them may be sent so late
  * that the store cannot answer it before the wait ends. Not thread-safe.
  */
-final class CombinedWait {
+public final class CombinedWait {
     private final long deadline;
     private boolean answered;
     private long answeredAt;
 
-    CombinedWait(Duration wait) {
+    public CombinedWait(Duration wait) {
         this.deadline = System.nanoTime() + wait.toNanos();
     }
 
     /** Returns the rest of the wait, at least 1 ns. */
-    Duration left() {
+    public Duration left() {
         return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     }
 
-    boolean isOver() {
+    public boolean isOver() {
         return System.nanoTime() - deadline >= 0;
     }
 
     /** Notes that the store has just answered. */
-    void answered() {
+    public void answered() {
         answered = true;
         answeredAt = System.nanoTime();
     }
 
-    boolean isAnswered() {
+    public boolean isAnswered() {
         return answered;
     }
 
@@ -39,7 +42,7 @@ final class CombinedWait {
      * Returns whether the locks count as busy, although the last request has failed. This is the case if that request
      * only had no answer yet, and the store has answered another request in the last second of the wait.
      */
-    boolean endedBusy(LockUnreachableException failure) {
+    public boolean endedBusy(LockUnreachableException failure) {
         return failure.getCause() == null && answered && deadline - answeredAt < LockState.RECENT.toNanos();
     }
 }

@@ -1,5 +1,8 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockLostException;
+import io.coordkit.lock.LockUnreachableException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,7 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.lock.LockClient;
 import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,9 @@
-package io.coordkit.lock;
+package io.coordkit.lock.internal.engine;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
