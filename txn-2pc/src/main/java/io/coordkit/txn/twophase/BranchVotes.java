@@ -10,6 +10,8 @@ import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.LatestSet;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

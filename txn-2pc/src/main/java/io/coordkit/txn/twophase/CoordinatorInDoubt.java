@@ -1,6 +1,8 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

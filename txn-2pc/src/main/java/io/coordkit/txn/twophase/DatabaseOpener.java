@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -6,6 +6,10 @@ import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.twophase.ThreePhaseRows.State;
+import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.XaErrors;
+import io.coordkit.txn.twophase.internal.database.XaServer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -97,7 +101,7 @@ record DetachedBranch(
         }
     }
 
-    /** "No such branch" proves nothing while the server lists the branch, see {@link PreparedBranches}. */
+    /** "No such branch" proves nothing while the server lists the branch, see {@code PreparedBranches}. */
     private boolean end(XaServer server, XaSession session, boolean commit) throws SQLException, XAException {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (ends(server, session, commit)) {

@@ -11,6 +11,9 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.twophase.DetachedBranch.Owner;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.ResourceName;
+import io.coordkit.txn.twophase.internal.database.XaServer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,7 +91,7 @@ record DetachedDatabases(List<Database> databases, String home, Optional<String>
                 owner = owner(session, xid, new ResourceName(names.get(), schema, identity), participants);
                 if (owner == Owner.PARTICIPANTS) {
                     sentName = participants
-                            .participant(session, xid.id().participantCode())
+                            .participant(session, xid.participantCode())
                             .orElse("");
                 }
             }

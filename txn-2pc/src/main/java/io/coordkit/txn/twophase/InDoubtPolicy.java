@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
 import java.util.Map;
 
 /**

@@ -11,6 +11,8 @@ import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

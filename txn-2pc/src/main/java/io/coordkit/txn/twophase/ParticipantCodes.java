@@ -5,6 +5,8 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.HexFormat;
@@ -52,7 +54,7 @@ final class ParticipantCodes {
 
     /** Returns the coordinator's name for the branch's participant; empty if it is unknown. */
     String sentName(BranchXid xid) {
-        String code = xid.id().participantCode();
+        String code = xid.participantCode();
         if (!code.isEmpty() && !names.containsKey(code)) {
             ask(sql -> database.names().participant(sql, code)).ifPresent(name -> names.put(code, name));
         }

@@ -1,6 +1,9 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

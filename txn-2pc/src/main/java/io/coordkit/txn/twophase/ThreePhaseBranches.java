@@ -11,6 +11,8 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.twophase.ThreePhaseRows.State;
+import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -9,6 +9,8 @@ import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.core.internal.sql.LaterColumns;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -17,6 +17,8 @@ import io.coordkit.txn.coordinator.DetachedInquiries;
 import io.coordkit.txn.internal.SingleRuns;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -14,6 +14,7 @@ import io.coordkit.txn.coordinator.Start;
 import io.coordkit.txn.coordinator.Terms;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

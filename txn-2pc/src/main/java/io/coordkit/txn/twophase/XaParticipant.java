@@ -23,6 +23,9 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.twophase.internal.database.DatabaseFailure;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
+import io.coordkit.txn.twophase.internal.database.XaGuard;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -67,7 +70,7 @@ import org.slf4j.LoggerFactory;
 public final class XaParticipant<P> implements BranchEndpoint {
     private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     /**
-     * The user that {@link ResourceName} stores for all participants. For coordinators, it stores the random id of
+     * The user that {@code ResourceName} stores for all participants. For coordinators, it stores the random id of
      * their log instead. Such an id contains no spaces, so it is never equal to this text.
      */
     static final String USER = "its participants";

@@ -2,6 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.testkit.server.SqlServer;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.XaServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -13,6 +13,7 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.twophase.FragileProcess.Point;
 import io.coordkit.txn.twophase.FragileProcess.Victim;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;

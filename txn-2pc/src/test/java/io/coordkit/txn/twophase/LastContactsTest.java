@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.txn.twophase.internal.database.BranchName;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -17,6 +17,7 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.twophase.internal.database.BranchName;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -65,20 +66,20 @@ class MistakesTest {
             onMariaDb(
                     "takes XAER_NOTA for done, although the branch is listed",
                     "X9 X10 X12",
-                    in("twophase.XaServer", named("endBy"), Known.class)),
+                    in("twophase.internal.database.XaServer", named("endBy"), Known.class)),
             onMariaDb(
                     "leaves a branch to the connection that holds it",
                     "X9 X10 X12",
-                    in("twophase.MySqlXa", named("endHolder"), FixedValue.value(false))),
+                    in("twophase.internal.database.MySqlXa", named("endHolder"), FixedValue.value(false))),
             onMariaDb(
                     "takes what had nothing to commit for a heuristic outcome",
                     "X51",
-                    in("twophase.MySqlXa", named("hadNothingToCommit"), FixedValue.value(false))),
+                    in("twophase.internal.database.MySqlXa", named("hadNothingToCommit"), FixedValue.value(false))),
             onMariaDb(
                     "ends whatever connection has that number",
                     "X11",
                     in(
-                            "twophase.MySqlXa",
+                            "twophase.internal.database.MySqlXa",
                             named("kill"),
                             MethodCall.invoke(method(MistakesTest.class, "kill"))
                                     .withArgument(0, 1))),
@@ -108,8 +109,14 @@ class MistakesTest {
                     "takes all logs of one name for one",
                     "X54",
                     in("core.LogIdentity", named("of"), FixedValue.value("default"))),
-            mistake("takes unknown for done", "X9 X10 X12", in("twophase.PreparedBranches", named("settle"), done())),
-            mistake("keeps no names", "X13", in("twophase.ResourceName", named("claim"), StubMethod.INSTANCE)),
+            mistake(
+                    "takes unknown for done",
+                    "X9 X10 X12",
+                    in("twophase.internal.database.PreparedBranches", named("settle"), done())),
+            mistake(
+                    "keeps no names",
+                    "X13",
+                    in("twophase.internal.database.ResourceName", named("claim"), StubMethod.INSTANCE)),
             mistake(
                     "forgets the last resource",
                     "X15 X16",
@@ -139,15 +146,18 @@ class MistakesTest {
                     "commits alone without a row",
                     "X17 X19",
                     in("twophase.OnePhaseOutcomes", named("commit"), FixedValue.value(true))),
-            mistake("forgets what was done", "X20", in("twophase.XaGuard", named("isNew"), FixedValue.value(true))),
+            mistake(
+                    "forgets what was done",
+                    "X20",
+                    in("twophase.internal.database.XaGuard", named("isNew"), FixedValue.value(true))),
             mistake(
                     "does not find what is prepared",
                     "X20 X23 X25 X26",
-                    in("twophase.OpenDatabase", named("findPrepared"), empty())),
+                    in("twophase.internal.database.OpenDatabase", named("findPrepared"), empty())),
             mistake(
                     "commits whatever is said",
                     "X21 X27 X33",
-                    in("twophase.BranchCompletion", named("end"), Always.class)),
+                    in("twophase.internal.database.BranchCompletion", named("end"), Always.class)),
             mistake(
                     "forgets what was cancelled",
                     "X21",
@@ -156,7 +166,7 @@ class MistakesTest {
             mistake(
                     "does not interrupt the work",
                     "X24 X53",
-                    in("twophase.OpenBranches", named("abort"), StubMethod.INSTANCE)),
+                    in("twophase.internal.database.OpenBranches", named("abort"), StubMethod.INSTANCE)),
             mistake(
                     "forgets the votes",
                     "X29 X30 X31 X32",
@@ -205,29 +215,32 @@ class MistakesTest {
             mistake(
                     "knows no owners",
                     "X11 X12 X37 X54",
-                    in("twophase.ResourceName", named("owner"), FixedValue.value("all"))),
+                    in("twophase.internal.database.ResourceName", named("owner"), FixedValue.value("all"))),
             mistake(
                     "gives long names of coordinators the same short form",
                     "X55",
-                    in("twophase.ShortName", named("hash"), FixedValue.value("orders"))),
+                    in("twophase.internal.database.ShortName", named("hash"), FixedValue.value("orders"))),
             mistake(
                     "does not know a log by its short name",
                     "X56",
-                    in("twophase.BranchXid", named("isDecidedBy"), FixedValue.value(false))),
+                    in("twophase.internal.database.BranchXid", named("isDecidedBy"), FixedValue.value(false))),
             mistake(
                     "does not know whom it can ask",
                     "X43",
                     in("twophase.BranchVotes", named("isKnown"), FixedValue.value(true))),
-            mistake("takes nothing for done", "X38", in("twophase.XaGuard", named("isDone"), FixedValue.value(true))),
+            mistake(
+                    "takes nothing for done",
+                    "X38",
+                    in("twophase.internal.database.XaGuard", named("isDone"), FixedValue.value(true))),
             mistake(
                     "holds what others have ended",
                     "X39",
-                    in("twophase.OpenDatabase", named("heldPrepared"), nothing(Set.class))),
+                    in("twophase.internal.database.OpenDatabase", named("heldPrepared"), nothing(Set.class))),
             mistake(
                     "loses connections",
                     "X39 X40",
                     new MutantLoader.Change(
-                            "io.coordkit.txn.twophase.OpenBranches",
+                            "io.coordkit.txn.twophase.internal.database.OpenBranches",
                             right -> right.visit(MemberSubstitution.relaxed()
                                     .method(named("discard").and(isDeclaredBy(XaPool.class)))
                                     .stub()
@@ -240,12 +253,12 @@ class MistakesTest {
             mistake(
                     "prepares what only reads",
                     "X44 X47",
-                    in("twophase.H2Xa", named("hasChanged"), FixedValue.value(true))),
+                    in("twophase.internal.database.H2Xa", named("hasChanged"), FixedValue.value(true))),
             mistake(
                     "waits for all databases at the start",
                     "X45",
                     in(
-                            "twophase.OpenDatabase",
+                            "twophase.internal.database.OpenDatabase",
                             named("openWhenAvailable"),
                             MethodCall.invoke(named("open").and(takesArguments(3)))
                                     .withAllArguments())),
@@ -268,7 +281,7 @@ class MistakesTest {
             mistake(
                     "takes any payload for the branch's",
                     "X46",
-                    in("twophase.XaGuard", named("hadAnotherPayload"), FixedValue.value(false))));
+                    in("twophase.internal.database.XaGuard", named("hadAnotherPayload"), FixedValue.value(false))));
 
     private static Mistake mistake(String what, String rules, MutantLoader.Change... changes) {
         return mistake(what, H2TwoPhaseTest.class, rules, changes);

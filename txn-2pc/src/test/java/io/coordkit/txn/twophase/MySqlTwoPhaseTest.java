@@ -7,6 +7,8 @@ import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.ConfigurationException;
 import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -9,6 +9,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

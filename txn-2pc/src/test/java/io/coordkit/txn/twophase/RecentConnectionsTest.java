@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
+import io.coordkit.txn.twophase.internal.database.XaBranch;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -43,18 +47,22 @@ class RecentConnectionsTest {
 
     /** Begins a branch and rolls it back. Returns the number of its connection. */
     private long use() {
+        AtomicLong number = new AtomicLong();
         XaBranch branch = database.begin(
-                connection -> BranchXid.of(
-                        "gid",
-                        "1",
-                        Instant.now().plusSeconds(60),
-                        connection,
-                        serial.incrementAndGet(),
-                        "default",
-                        "test/1"),
+                connection -> {
+                    number.set(connection);
+                    return BranchXid.of(
+                            "gid",
+                            "1",
+                            Instant.now().plusSeconds(60),
+                            connection,
+                            serial.incrementAndGet(),
+                            "default",
+                            "test/1");
+                },
                 false);
         database.forget(branch);
-        return branch.connection().number();
+        return number.get();
     }
 
     private boolean isUsedWithoutCheck() {

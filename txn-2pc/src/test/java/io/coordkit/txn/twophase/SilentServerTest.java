@@ -19,6 +19,7 @@ import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;

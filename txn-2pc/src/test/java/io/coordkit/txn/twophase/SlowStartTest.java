@@ -13,6 +13,7 @@ import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Duration;

@@ -17,6 +17,8 @@ import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.twophase.internal.database.ResourceName;
+import io.coordkit.txn.twophase.internal.database.XaServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

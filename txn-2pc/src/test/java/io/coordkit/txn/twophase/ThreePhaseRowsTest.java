@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.ThreePhaseRows.State;
+import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

@@ -10,6 +10,7 @@ import io.coordkit.testkit.server.TcpProxy;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

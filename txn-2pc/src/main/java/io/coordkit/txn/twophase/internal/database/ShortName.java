@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
+import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;

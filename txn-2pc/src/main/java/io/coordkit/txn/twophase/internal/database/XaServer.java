@@ -1,8 +1,9 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.xa.XaSession;
+import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +12,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** Handles XA, the standard for distributed transactions, for one kind of database server. Thread-safe. */
-interface XaServer {
+public interface XaServer {
 
     static XaServer of(Statements sql, XaDatabase database) throws SQLException {
         return switch (sql.dialect().kind()) {

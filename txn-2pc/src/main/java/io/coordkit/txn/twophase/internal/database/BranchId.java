@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import java.time.Instant;
 import java.util.Optional;
@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * The id of a transaction's branch in a database. Its text has five parts with colons between them: number, deadline,
  * connection, serial number and owner. The deadline, the connection and the serial number are in base 36. A transaction
  * can run again with the same global id (gid). The connection and the serial number then distinguish the branches of
- * the two runs. In a participant's branch, capital letters can follow the serial number, see {@link ParticipantCodes}.
+ * the two runs. In a participant's branch, capital letters can follow the serial number, see {@code ParticipantCodes}.
  * No release reads that part, so all releases accept the letters.
  *
  * @param text the whole id, as databases and transaction logs store it

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaSession;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
@@ -6,7 +6,7 @@ import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;
 
 /** Creates the exceptions for databases that cannot be opened. Each message names the database. */
-final class DatabaseFailure {
+public final class DatabaseFailure {
     private static final String RIGHTS =
             "GRANT the account all of these rights: SELECT, INSERT, UPDATE, DELETE and CREATE on"
                     + " its schema, and on MySQL XA_RECOVER_ADMIN ON *.*";
@@ -17,7 +17,7 @@ final class DatabaseFailure {
      * Returns the exception for a failure. It is a {@link ConfigurationException} if a setting must be changed before
      * another attempt can succeed. {@link DatabaseStartFailure} decides that.
      */
-    static CoordException of(String name, Exception failure) {
+    public static CoordException of(String name, Exception failure) {
         String database = "Database '" + name + "'";
         CoordException known = DatabaseStartFailure.of(database, failure);
         String message = String.valueOf(known.getMessage());

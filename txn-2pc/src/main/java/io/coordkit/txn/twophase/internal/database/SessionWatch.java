@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.xa.ControlConnections;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -7,6 +7,8 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.sql.LaterColumns;
+import io.coordkit.txn.twophase.XaDatabase;
+import io.coordkit.txn.twophase.XaParticipant;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -20,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * A participant's guard table. It has one row for each branch whose work is done, written in the same database
  * transaction as the work. So a repeated call does not do the work again. Thread-safe.
  */
-class XaGuard {
+public class XaGuard {
     private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     private static final String TABLE = "coordkit_xa_guard";
 
@@ -35,9 +37,9 @@ class XaGuard {
     }
 
     /** Creates the table if it does not exist, and adds the column that earlier releases lack. */
-    static XaGuard open(OpenDatabase database) throws SQLException {
+    public static XaGuard open(OpenDatabase database) throws SQLException {
         QualifiedTable table = database.table(TABLE);
-        Optional<LaterColumns.Missing> missing = database.ask(sql -> LaterColumns.add(sql, table, XaGuard.class));
+        Optional<LaterColumns.Missing> missing = database.ask(sql -> LaterColumns.add(sql, table, XaDatabase.class));
         missing.ifPresent(column -> log.warn(
                 "Database '{}': table {} lacks the column qualifier. If another log or participant uses the gid and the"
                         + " request of a committed branch, its work is skipped. The column could not be added: {}. Run"
@@ -55,7 +57,7 @@ class XaGuard {
      *
      * @return false if the branch has been committed before
      */
-    final boolean isNew(Statements sql, BranchXid xid, Payload payload) throws SQLException {
+    public final boolean isNew(Statements sql, BranchXid xid, Payload payload) throws SQLException {
         BranchName name = BranchName.of(xid);
         List<String> values = new ArrayList<>(List.of(name.gid(), name.branch(), payload.sha256()));
         if (hasQualifier) {
@@ -87,7 +89,7 @@ class XaGuard {
      *
      * @throws TxnException if the database does not answer
      */
-    final boolean isDone(BranchName name) {
+    public final boolean isDone(BranchName name) {
         return ask(name, sql -> payloadHash(sql, name)).isPresent();
     }
 
@@ -96,7 +98,7 @@ class XaGuard {
      *
      * @throws TxnException if the database does not answer
      */
-    final Optional<BranchXid> committed(BranchName name) {
+    public final Optional<BranchXid> committed(BranchName name) {
         if (!hasQualifier) {
             return Optional.empty();
         }
@@ -106,7 +108,7 @@ class XaGuard {
     }
 
     /** Looks for a prepared branch first, because it may be committed in between. */
-    final Optional<BranchXid> preparedOrCommitted(BranchName name) {
+    public final Optional<BranchXid> preparedOrCommitted(BranchName name) {
         return database.findPrepared(name).or(() -> committed(name));
     }
 
@@ -116,7 +118,7 @@ class XaGuard {
      *
      * @throws TxnException if the database does not answer
      */
-    final boolean hadAnotherPayload(BranchName name, Payload payload) {
+    public final boolean hadAnotherPayload(BranchName name, Payload payload) {
         return ask(name, sql -> hadAnotherPayload(sql, name, payload));
     }
 
@@ -152,7 +154,7 @@ class XaGuard {
      * Deletes the rows of branches that were committed longer ago than the retention. Returns the number of deleted
      * rows.
      */
-    final int purge(Duration retention) throws SQLException {
+    public final int purge(Duration retention) throws SQLException {
         return database.ask(sql -> {
             String old = "done_ms < " + sql.dialect().nowMillis() + " - ?";
             return new OldRows(table, List.of("gid", "branch"), old, List.of(retention.toMillis()))

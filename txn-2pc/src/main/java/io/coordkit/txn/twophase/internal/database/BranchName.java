@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Inquiry;
@@ -7,16 +7,16 @@ import io.coordkit.txn.spi.Inquiry;
  * Identifies a participant's branch by the transaction's global id (gid) and the branch's id in that transaction. All
  * calls about the branch contain both.
  */
-record BranchName(String gid, String branch) {
-    static BranchName of(BranchCall call) {
+public record BranchName(String gid, String branch) {
+    public static BranchName of(BranchCall call) {
         return new BranchName(call.gid(), call.branch());
     }
 
-    static BranchName of(Inquiry inquiry) {
+    public static BranchName of(Inquiry inquiry) {
         return new BranchName(inquiry.gid(), inquiry.branch());
     }
 
-    static BranchName of(BranchXid xid) {
+    public static BranchName of(BranchXid xid) {
         return new BranchName(xid.gid(), xid.number());
     }
 

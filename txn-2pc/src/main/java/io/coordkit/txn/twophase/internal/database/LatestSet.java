@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Set;
 
 /** Creates sets that keep only the latest elements, so that their memory is bounded. */
-final class LatestSet {
+public final class LatestSet {
     private LatestSet() {}
 
     /** Returns an empty, thread-safe set. If it has more elements than the given number, it loses the oldest one. */
-    static <T> Set<T> of(int maxSize) {
+    public static <T> Set<T> of(int maxSize) {
         return Collections.synchronizedSet(Collections.newSetFromMap(new LinkedHashMap<>() {
             @Override
             protected boolean removeEldestEntry(Map.Entry<T, Boolean> eldest) {

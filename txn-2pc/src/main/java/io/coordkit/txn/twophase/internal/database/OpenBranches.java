@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
@@ -37,17 +37,11 @@ final class OpenBranches {
         this.abandoned = abandoned;
     }
 
-    /** Creates the XA id of a branch that begins on the connection with that number. The id has no owner yet. */
-    @FunctionalInterface
-    interface Naming {
-        BranchXid name(long connection);
-    }
-
     /**
      * Begins a branch, see {@link OpenDatabase#begin}. If the connection turns out to be lost, tries once more with
      * another one, because the pool does not check all connections.
      */
-    XaBranch begin(Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
+    XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
         registration.requireComplete();
         PooledXa connection = pool.borrow(timeLeft);
         try {
@@ -69,7 +63,7 @@ final class OpenBranches {
         }
     }
 
-    private XaBranch begin(PooledXa connection, Naming naming, boolean readOnly, Duration timeLeft)
+    private XaBranch begin(PooledXa connection, BranchXid.Naming naming, boolean readOnly, Duration timeLeft)
             throws XAException, SQLException {
         try {
             BranchXid xid = naming.name(connection.number()).ownedBy(registration.owner());

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.CoordinatorId;
@@ -18,9 +18,9 @@ import javax.transaction.xa.Xid;
  * @param coordinator the coordinator that began the transaction; for a participant's branch, followed by the mark of
  *     its log (the first letters of the log's random id)
  */
-record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator) implements Xid {
+public record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator) implements Xid {
     /** "CK2P" in ASCII. XA ids with another format id belong to other software. */
-    static final int FORMAT = 0x434B3250;
+    public static final int FORMAT = 0x434B3250;
 
     /** The maximum length of an owner in the branch's id: a colon and four characters. */
     private static final int LENGTH_OF_OWNER = 1 + 4;
@@ -37,7 +37,7 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
      * @param connection the number of the connection on which the branch begins
      * @param serial counts the branches that this process begins
      */
-    static BranchXid of(
+    public static BranchXid of(
             String gid, String number, Instant deadline, long connection, int serial, String home, String coordinator) {
         BranchId id = BranchId.of(number, deadline, connection, serial);
         CoordinatorId known = CoordinatorId.parse(coordinator)
@@ -47,13 +47,13 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
     }
 
     /** Returns the same id with the code of its participant's name, unless there is no room for it. */
-    BranchXid withParticipantCode(String code, String logName) {
+    public BranchXid withParticipantCode(String code, String logName) {
         BranchXid longer = new BranchXid(gid, id.withParticipantCode(code), logName, coordinator).fitting();
         return longer.leavesRoomForOwner() ? longer : this;
     }
 
     /** Returns the same id with an owner, see {@link ResourceName#owner}. */
-    BranchXid ownedBy(String owner) {
+    public BranchXid ownedBy(String owner) {
         return new BranchXid(gid, id.ownedBy(owner), home, coordinator);
     }
 
@@ -62,7 +62,7 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
      * that fits into XA ids. The log and the XA ids must contain the same name. Recovery looks up the name from an XA
      * id in the log. If it did not find the name there, it would roll back the branches of a living coordinator.
      */
-    static String fittingName(String home, String coordinatorName) {
+    public static String fittingName(String home, String coordinatorName) {
         int room = MAXBQUALSIZE - BESIDE_NAMES;
         return ShortName.of(coordinatorName, Math.max(room - home.length(), ShortName.MIN_LENGTH));
     }
@@ -82,7 +82,7 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
      * Whether the transaction log with that name decides about the branch. The branch's id may contain a short form of
      * it.
      */
-    boolean isDecidedBy(String log) {
+    public boolean isDecidedBy(String log) {
         return home.equals(log)
                 || (home.length() >= ShortName.MIN_LENGTH && home.equals(ShortName.of(log, home.length())));
     }
@@ -115,36 +115,36 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
     }
 
     /** The branch's whole id as text. The transaction log knows a branch in a coordinator's own database by this id. */
-    String branch() {
+    public String branch() {
         return id.text();
     }
 
     /** The branch's number in its transaction, see {@link BranchId#number}. */
-    String number() {
+    public String number() {
         return id.number();
     }
 
     /** The transaction's deadline, see {@link BranchId#deadline}. */
-    Instant deadline() {
+    public Instant deadline() {
         return id.deadline();
     }
 
     /** The number of the branch's connection, see {@link BranchId#connection}. */
-    long connection() {
+    public long connection() {
         return id.connection();
     }
 
     /** The id that shows which coordinators or participants the branch belongs to, see {@link BranchId#owner}. */
-    String owner() {
+    public String owner() {
         return id.owner();
     }
 
-    Payload payload() {
+    public Payload payload() {
         return Payload.of(getBranchQualifier());
     }
 
     /** Whether this id has room for an owner within the maximum length of XA ids. */
-    boolean leavesRoomForOwner() {
+    public boolean leavesRoomForOwner() {
         return getGlobalTransactionId().length <= MAXGTRIDSIZE
                 && getBranchQualifier().length + LENGTH_OF_OWNER <= MAXBQUALSIZE;
     }
@@ -179,5 +179,16 @@ record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator
     @Override
     public String toString() {
         return "gid=" + gid + " branch=" + id.text();
+    }
+
+    /** See {@link BranchId#participantCode}. */
+    public String participantCode() {
+        return id.participantCode();
+    }
+
+    /** Creates the XA id of a branch that begins on the connection with that number. The id has no owner yet. */
+    @FunctionalInterface
+    public interface Naming {
+        BranchXid name(long connection);
     }
 }

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;

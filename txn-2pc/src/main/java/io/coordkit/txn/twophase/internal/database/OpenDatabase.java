@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
@@ -14,6 +14,7 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * A database that one coordinator or participant uses. Begins branches there, prepares them, and commits or rolls them
  * back. Also completes branches that other processes began, and branches whose connection is lost. Thread-safe.
  */
-final class OpenDatabase implements BranchEndpoint {
+public final class OpenDatabase implements BranchEndpoint {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
     private static final int QUEUE = 100_000;
     private static final Duration BEYOND_ALL_LIMITS = Duration.ofDays(1);
@@ -71,7 +72,7 @@ final class OpenDatabase implements BranchEndpoint {
     }
 
     /** Opens a database whose tables are where its connections find them. */
-    static OpenDatabase open(XaDatabase database, String user) {
+    public static OpenDatabase open(XaDatabase database, String user) {
         return open(database, user, Optional.empty());
     }
 
@@ -84,7 +85,7 @@ final class OpenDatabase implements BranchEndpoint {
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      * @throws BackendUnreachableException if the database does not answer
      */
-    static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
+    public static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
         OpenDatabase opened = new OpenDatabase(database, user, schema);
         try {
             opened.register();
@@ -101,7 +102,7 @@ final class OpenDatabase implements BranchEndpoint {
      *
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      */
-    static OpenDatabase openWhenAvailable(XaDatabase database, String user, Optional<String> schema) {
+    public static OpenDatabase openWhenAvailable(XaDatabase database, String user, Optional<String> schema) {
         OpenDatabase opened = new OpenDatabase(database, user, schema);
         try {
             opened.register();
@@ -119,50 +120,54 @@ final class OpenDatabase implements BranchEndpoint {
     }
 
     /** Registers the database, unless it is already registered. See {@link DatabaseRegistration#complete}. */
-    void register() {
+    public void register() {
         registration.complete();
     }
 
-    boolean isRegistered() {
+    public boolean isRegistered() {
         return registration.isComplete();
     }
 
     /** Removes the registered name after a failed start. See {@link DatabaseRegistration#withdraw}. */
-    void withdrawName() {
+    public void withdrawName() {
         registration.withdraw(connections);
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
-    /** @throws TxnException if the database is not registered yet */
-    XaServer server() {
+    /**
+     * Returns the XA support for this kind of server.
+     *
+     * @throws TxnException if the database is not registered yet
+     */
+    public XaServer server() {
         return registration.server();
     }
 
     /** The names that are stored in this database. */
-    ResourceName names() {
+    public ResourceName names() {
         return registration.names();
     }
 
     /** Whether the plain queries of a branch lock rows. See {@link DatabaseRegistration#isSerializable}. */
-    boolean isSerializable() {
+    public boolean isSerializable() {
         return registration.isSerializable();
     }
 
     /** Returns one of Coordkit's tables. Creates it if it does not exist, and checks it. */
-    QualifiedTable table(String table) throws SQLException {
+    public QualifiedTable table(String table) throws SQLException {
         return ask(sql -> registration.table(sql, table));
     }
 
     /** Call this before the answer that an earlier write has succeeded. See {@link PreparedBranches#awaitReplicated}. */
-    void awaitReplicated() {
+    public void awaitReplicated() {
         prepared.awaitReplicated();
     }
 
     /** Whether the branch belongs to this coordinator or participant. See {@link DatabaseRegistration#isOurs}. */
-    boolean isOurs(BranchXid xid) {
+    public boolean isOurs(BranchXid xid) {
         return registration.isOurs(xid);
     }
 
@@ -173,32 +178,32 @@ final class OpenDatabase implements BranchEndpoint {
      * @param timeLeft the rest of the transaction's timeout; zero once it is over
      * @throws TxnException if no connection is free, or the database does not begin the branch in time
      */
-    XaBranch begin(OpenBranches.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
+    public XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
         return open.begin(naming, readOnly, timeLeft);
     }
 
     /** Begins a branch on a thread that no caller depends on. Only the limits of this database apply. */
-    XaBranch begin(OpenBranches.Naming naming, boolean readOnly) {
+    public XaBranch begin(BranchXid.Naming naming, boolean readOnly) {
         return begin(naming, readOnly, () -> BEYOND_ALL_LIMITS);
     }
 
     /** Rolls back a branch that is not prepared. See {@link OpenBranches#forget}. */
-    void forget(XaBranch branch) {
+    public void forget(XaBranch branch) {
         open.forget(branch);
     }
 
     /** Commits the only branch of a transaction. See {@link OpenBranches#commitOnePhase}. */
-    void commitOnePhase(XaBranch branch) throws XAException {
+    public void commitOnePhase(XaBranch branch) throws XAException {
         open.commitOnePhase(branch);
     }
 
     /** Rolls back a branch whose work is still running. See {@link OpenBranches#abort}. */
-    void abort(XaBranch branch) {
+    public void abort(XaBranch branch) {
         open.abort(branch, workers);
     }
 
     /** Closes the connection of a branch. See {@link OpenBranches#discard}. */
-    void discard(XaBranch branch) {
+    public void discard(XaBranch branch) {
         open.discard(branch);
     }
 
@@ -206,7 +211,7 @@ final class OpenDatabase implements BranchEndpoint {
      * Closes this process's connection for a branch that another process has committed or rolled back. Does nothing if
      * there is no such connection, or if an XA call is running on it.
      */
-    void discard(BranchXid xid) {
+    public void discard(BranchXid xid) {
         XaBranch branch = open.find(xid);
         if (branch != null && !branch.isBusy()) {
             open.discard(branch);
@@ -214,17 +219,17 @@ final class OpenDatabase implements BranchEndpoint {
     }
 
     /** Whether this process has the branch's connection. */
-    boolean holds(BranchXid xid) {
+    public boolean holds(BranchXid xid) {
         return open.find(xid) != null;
     }
 
     /** The branches whose connections this process has. */
-    Collection<XaBranch> held() {
+    public Collection<XaBranch> held() {
         return open.all();
     }
 
     /** The prepared branches whose connections this process has. */
-    Set<BranchXid> heldPrepared() {
+    public Set<BranchXid> heldPrepared() {
         return open.prepared();
     }
 
@@ -249,32 +254,32 @@ final class OpenDatabase implements BranchEndpoint {
     }
 
     /** Runs a task on one of the threads for this database. There are as many threads as connections. */
-    <T> CompletionStage<T> work(Supplier<T> task) {
+    public <T> CompletionStage<T> work(Supplier<T> task) {
         return CompletableFuture.supplyAsync(task, workers);
     }
 
     /** Prepares a branch. See {@link BranchPreparation#prepare}. */
-    BranchReply prepare(BranchXid xid) {
+    public BranchReply prepare(BranchXid xid) {
         return preparation.prepare(xid);
     }
 
     /** Commits or rolls back a branch. See {@link BranchCompletion#end(BranchXid, boolean)}. */
-    BranchReply end(BranchXid xid, boolean commit) {
+    public BranchReply end(BranchXid xid, boolean commit) {
         return completion.end(xid, commit);
     }
 
     /** Commits or rolls back a branch. See {@link BranchCompletion#end(BranchXid, boolean, Supplier)}. */
-    BranchReply end(BranchXid xid, boolean commit, Supplier<BranchReply> ifUnknown) {
+    public BranchReply end(BranchXid xid, boolean commit, Supplier<BranchReply> ifUnknown) {
         return completion.end(xid, commit, ifUnknown);
     }
 
     /** Commits or rolls back a branch in doubt. See {@link BranchCompletion#endInDoubt}. */
-    void endInDoubt(BranchXid xid, boolean commit) {
+    public void endInDoubt(BranchXid xid, boolean commit) {
         completion.endInDoubt(xid, commit);
     }
 
     /** Lists the server's prepared branches. See {@link PreparedBranches#list}. */
-    List<BranchXid> inDoubt() {
+    public List<BranchXid> inDoubt() {
         return prepared.list();
     }
 
@@ -282,7 +287,7 @@ final class OpenDatabase implements BranchEndpoint {
      * Finds the XA id of a participant's branch; empty if the branch is not prepared. Asks the database only if this
      * process does not have the prepared branch.
      */
-    Optional<BranchXid> findPrepared(BranchName branch) {
+    public Optional<BranchXid> findPrepared(BranchName branch) {
         return Stream.concat(open.prepared().stream(), Stream.of(0).flatMap(any -> inDoubt().stream()))
                 .filter(xid -> isOurs(xid) && BranchName.of(xid).equals(branch))
                 .findFirst();
@@ -290,12 +295,12 @@ final class OpenDatabase implements BranchEndpoint {
 
     /** A query on one connection of the database. */
     @FunctionalInterface
-    interface Question<T> {
+    public interface Question<T> {
         T ask(Statements sql) throws SQLException;
     }
 
     /** Runs a query on a connection that has no branch. Repeats it after a conflict with another transaction. */
-    <T> T ask(Question<T> question) throws SQLException {
+    public <T> T ask(Question<T> question) throws SQLException {
         registration.requireComplete();
         return connections.run(free -> AFTER_CONFLICT.run(attempt -> question.ask(free)));
     }

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -15,8 +15,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * database may be registered under two names: it would then get two branches of one transaction. Or a database may be
  * registered under a new name: unfinished transactions would not find it under its old name.
  */
-final class ResourceName {
-    static final String TABLE = "coordkit_xa_resource";
+public final class ResourceName {
+    public static final String TABLE = "coordkit_xa_resource";
 
     /** Other processes may store their names at the same time. */
     private static final SqlRetryPolicy AFTER_CONTENTION =
@@ -40,7 +40,7 @@ final class ResourceName {
      *     another name counts as another database
      * @param user the random id of a transaction log, for its coordinators; a fixed text for all participants
      */
-    ResourceName(QualifiedTable table, Optional<String> schema, String user) {
+    public ResourceName(QualifiedTable table, Optional<String> schema, String user) {
         this.table = table;
         this.place = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
                 .orElse("");
@@ -79,29 +79,29 @@ final class ResourceName {
      * <p>The owner is one of 1.7 million values. It is stored in the database at the first call. A copy of the schema
      * under another name gets an owner of its own.
      */
-    String owner(Statements sql) throws SQLException {
+    public String owner(Statements sql) throws SQLException {
         String random = Integer.toString(ThreadLocalRandom.current().nextInt(OWNERS), RADIX);
         return keep(sql, OWNER + key, random).name();
     }
 
     /** Returns the {@link #owner} if it is stored. Changes nothing. */
-    Optional<String> storedOwner(Statements sql) throws SQLException {
+    public Optional<String> storedOwner(Statements sql) throws SQLException {
         return read(sql, OWNER + key).map(Kept::name);
     }
 
     /** Whether this id is the {@link #owner} for another user of the same schema. Changes nothing. */
-    boolean isOwnerOfAnotherUser(Statements sql, String owner) throws SQLException {
+    public boolean isOwnerOfAnotherUser(Statements sql, String owner) throws SQLException {
         String query = "SELECT home FROM " + table + " WHERE name = ?";
         return sql.list(row -> row.getString(1), query, owner).stream()
                 .anyMatch(home -> home.startsWith(OWNER + place) && !home.equals(OWNER + key));
     }
 
     /** Stores a participant's name under this code, unless the code is taken. Returns the code's name. */
-    String keepParticipant(Statements sql, String code, String name) throws SQLException {
+    public String keepParticipant(Statements sql, String code, String name) throws SQLException {
         return keep(sql, participantKey(code), name).name();
     }
 
-    Optional<String> participant(Statements sql, String code) throws SQLException {
+    public Optional<String> participant(Statements sql, String code) throws SQLException {
         return read(sql, participantKey(code)).map(Kept::name);
     }
 

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 
 /** Tells what the failure of an XA call means for the branch. */
-final class XaErrors {
+public final class XaErrors {
     private XaErrors() {}
 
     /** Whether the database has rolled the branch back. */
@@ -22,7 +22,7 @@ final class XaErrors {
      * Whether a branch has failed because of a concurrent transaction, so that another run may succeed. A lost
      * connection does not count, although the lent connection reports it like a conflict.
      */
-    static boolean isConflict(Throwable failure) {
+    public static boolean isConflict(Throwable failure) {
         List<Throwable> causes =
                 Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
         return causes.stream().map(SqlFailureKind::of).noneMatch(SqlFailureKind.LOST_CONNECTION::equals)
@@ -62,13 +62,13 @@ final class XaErrors {
     }
 
     /** The exception for an XA call whose result is unknown. */
-    static TxnException unanswered(String database, String call, BranchXid xid, Exception e) {
+    public static TxnException unanswered(String database, String call, BranchXid xid, Exception e) {
         return new TxnException(
                 "Database '" + database + "' did not answer the " + call + " of " + xid + ": " + reason(e), e);
     }
 
     /** The database's message without secrets, for logs and exceptions. */
-    static String reason(Exception e) {
+    public static String reason(Exception e) {
         String message = SecretMasking.hide(String.valueOf(e.getMessage()));
         if (e instanceof XAException xa) {
             return "XA error " + xa.errorCode + " (" + meaning(xa) + ")"

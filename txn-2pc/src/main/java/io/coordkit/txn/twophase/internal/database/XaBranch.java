@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
@@ -20,7 +20,7 @@ import javax.transaction.xa.XAResource;
  * server that does not answer blocks only one thread. Thread-safe.
  */
 @SuppressWarnings("deprecation")
-final class XaBranch {
+public final class XaBranch {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     private final PooledXa connection;
@@ -77,7 +77,7 @@ final class XaBranch {
         return new XaBranch(connection, xid, server, readOnly);
     }
 
-    boolean isReadOnly() {
+    public boolean isReadOnly() {
         return readOnly;
     }
 
@@ -94,7 +94,7 @@ final class XaBranch {
         }
     }
 
-    BranchXid xid() {
+    public BranchXid xid() {
         return xid;
     }
 
@@ -103,12 +103,12 @@ final class XaBranch {
     }
 
     /** The connection for the transaction's body. It refuses to commit or roll back the transaction. */
-    Connection lent() {
+    public Connection lent() {
         return lent.connection();
     }
 
     /** The connection for Coordkit's own rows. Use it only before the body, or after {@link #finishBody}. */
-    Statements session() {
+    public Statements session() {
         return connection.session();
     }
 
@@ -171,7 +171,7 @@ final class XaBranch {
      *
      * @throws XAException if the branch cannot be committed
      */
-    void finishBody() throws XAException {
+    public void finishBody() throws XAException {
         lent.takeBack();
         acquire();
         try {
@@ -187,7 +187,7 @@ final class XaBranch {
     }
 
     /** Ends all writes of the branch (XA end), also those of Coordkit. See {@link #finishBody}. */
-    void end() throws XAException {
+    public void end() throws XAException {
         finishBody();
         acquire();
         try {
@@ -201,7 +201,7 @@ final class XaBranch {
         }
     }
 
-    Vote prepare() throws XAException {
+    public Vote prepare() throws XAException {
         acquire();
         try {
             if (state.get() == State.ENDED) {
@@ -323,7 +323,7 @@ final class XaBranch {
      *
      * @return whether the connection is being closed
      */
-    boolean abort(Executor threads) {
+    public boolean abort(Executor threads) {
         if (!state.compareAndSet(State.ACTIVE, State.ABORTED)) {
             return false;
         }
@@ -332,7 +332,7 @@ final class XaBranch {
         return true;
     }
 
-    boolean isPrepared() {
+    public boolean isPrepared() {
         return state.get() == State.PREPARED;
     }
 

@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase;
+package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
@@ -10,6 +10,7 @@ import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -106,7 +107,7 @@ final class DatabaseRegistration {
     }
 
     private QualifiedTable table(TableCatalog tables, Statements sql, String name) throws SQLException {
-        QualifiedTable table = tables.ensure(sql, name, DatabaseRegistration.class);
+        QualifiedTable table = tables.ensure(sql, name, XaDatabase.class); // the scripts are in its package
         part.usesTables(String.valueOf(sql.connection().getMetaData().getURL()), tables.names());
         return table;
     }
