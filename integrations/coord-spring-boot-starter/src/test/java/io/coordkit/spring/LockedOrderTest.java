@@ -5,22 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockTimeoutException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.aop.Advisor;
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.beans.BeanUtils;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
@@ -31,11 +23,8 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
-import org.springframework.security.authorization.method.AuthorizationManagerBeforeMethodInterceptor;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.security.core.context.SecurityContextHolder;
-import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.util.ClassUtils;
 
 /** The place of the lock among the other advice of a method. */
 class LockedOrderTest {
@@ -104,29 +93,5 @@ class LockedOrderTest {
             runAsGuest(application.bean(Payroll.class));
             assertThat(application.isFree("payroll")).isFalse();
         }
-    }
-
-    /** Spring 7 has retries of its own, and puts them in front of all other advice. */
-    @Test
-    void retriesOfSpring_stayInsideTheLock_behindAccessChecks() {
-        String type = "org.springframework.resilience.annotation.RetryAnnotationBeanPostProcessor";
-        List<Advisor> retries = new ArrayList<>();
-        if (ClassUtils.isPresent(type, null)) {
-            Object processor = BeanUtils.instantiateClass(ClassUtils.resolveClassName(type, null));
-            retries.add((Advisor) Objects.requireNonNull(ReflectionTestUtils.getField(processor, "advisor")));
-        }
-        Advisor lock = new DefaultPointcutAdvisor((MethodInterceptor) MethodInvocation::proceed);
-        Advisor access = AuthorizationManagerBeforeMethodInterceptor.preAuthorize();
-        ProxyFactory proxy = new ProxyFactory(new Payroll());
-        proxy.addAdvisor(lock);
-        proxy.addAdvisors(retries);
-        proxy.addAdvisors(ExposeInvocationInterceptor.ADVISOR, access);
-
-        LockAdviceOrder.move(proxy, lock, null);
-
-        List<Advisor> expected = new ArrayList<>(List.of(ExposeInvocationInterceptor.ADVISOR, access, lock));
-        expected.addAll(retries);
-        expected.add(ExposeInvocationInterceptor.ADVISOR);
-        assertThat(proxy.getAdvisors()).containsExactlyElementsOf(expected);
     }
 }

@@ -20,16 +20,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.SpringBootVersion;
@@ -41,7 +37,6 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /** What happens if the application is not set up correctly, or Redis is down. */
@@ -49,70 +44,9 @@ class StarterMistakesTest {
     private final ApplicationContextRunner runner =
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(CoordkitAutoConfiguration.class));
 
-    static class Wrong {
-        @Locked("a")
-        private void hidden() {}
-
-        @Locked("a")
-        public final void fixed() {}
-
-        @Locked("#sku")
-        public void bare(String sku) {}
-
-        @Locked("a:#{#")
-        public void broken() {}
-
-        @Locked(value = "a", maxWait = "soon")
-        public void late() {}
-
-        @Locked(value = "a", atLeast = "10s")
-        public void endless() {}
-
-        @Locked(value = "a", atLeast = "10s", atMost = "5s")
-        public void reversed() {}
-
-        @Locked(value = "a", atMost = "2d")
-        public void veryLong() {}
-
-        @Locked("a")
-        public Future<String> async() {
-            hidden();
-            return new CompletableFuture<>();
-        }
-
-        @Locked(value = "a", ifBusy = Locked.IfBusy.SKIP)
-        public int count() {
-            return 0;
-        }
-    }
-
     static class Unlocked {
         @Locked("a")
         public void run() {}
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "hidden, private",
-        "fixed, final",
-        "bare, #{#sku}",
-        "broken, a:#{#",
-        "late, maxWait must be a duration",
-        "endless, atLeast also needs atMost",
-        "reversed, atLeast must not be longer",
-        "veryLong, atMost has the limits of a TTL",
-        "async, released before the work is done",
-        "count, ifBusy=FAIL"
-    })
-    void methodThatCannotBeLocked_isRefusedAtTheStart(String name, String reason) {
-        var method = Arrays.stream(Wrong.class.getDeclaredMethods())
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-        assertThatThrownBy(() -> LockedMethod.of(method, new StandardEnvironment()))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining(name)
-                .hasMessageContaining(reason);
     }
 
     static class Hidden {

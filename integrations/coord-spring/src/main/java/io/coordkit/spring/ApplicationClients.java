@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.spring.internal.BeanNames;
 import io.grpc.Channel;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.springframework.util.ClassUtils;
  * word is the name of a bean.
  */
 final class ApplicationClients {
-    static final String PREFIX = "app:";
+    static final String PREFIX = BeanNames.CLIENT_PREFIX;
     private static final String TRANSACTION_AWARE =
             "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy";
 

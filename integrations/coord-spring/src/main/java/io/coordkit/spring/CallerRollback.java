@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import io.coordkit.spring.internal.CallerTransaction;
 import io.coordkit.spring.internal.RollbackDemand;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,6 +6,7 @@ import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.spring.internal.participant.ParticipantOpener;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpoint;
 import java.util.ArrayList;

@@ -8,7 +8,10 @@ import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
+import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.spring.internal.StoreHealth;
+import io.coordkit.spring.internal.locked.LockedConfiguration;
+import io.coordkit.spring.internal.participant.ServedParticipants;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -41,7 +44,6 @@ import org.springframework.util.ClassUtils;
 public class CoordkitAutoConfiguration {
     static final String PARTS = "coordkitParts";
     private static final String LOCKS = "coordkitLocks";
-    static final String TCC = "coordkitTcc";
     private static final String TWO_PHASE = "coordkitTwoPhase";
 
     /** Is created at the start. With lazy initialization, locks and ids are created by their first caller. */
@@ -73,13 +75,13 @@ public class CoordkitAutoConfiguration {
         return parts.locks(LOCKS);
     }
 
-    @Bean(TCC)
+    @Bean(BeanNames.TCC)
     @ConditionalOnMissingBean
     @ConditionalOnPart("coordkit.tcc")
     Tcc tcc(CoordkitParts parts, ObjectProvider<ServedParticipants> own) {
         Map<String, BranchEndpoint> local =
                 own.stream().findAny().map(ServedParticipants::byName).orElse(Map.of());
-        Tcc tcc = parts.tcc(TCC, local);
+        Tcc tcc = parts.tcc(BeanNames.TCC, local);
         return ClassUtils.isPresent(
                         "org.springframework.transaction.interceptor.TransactionAspectSupport",
                         CoordkitAutoConfiguration.class.getClassLoader())

@@ -3,6 +3,7 @@ package io.coordkit.spring;
 import io.coordkit.ConfigurationException;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.spring.internal.participant.ServedParticipants;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;

@@ -3,6 +3,7 @@ package io.coordkit.spring;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
+import io.coordkit.spring.internal.locked.LockedConfiguration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;

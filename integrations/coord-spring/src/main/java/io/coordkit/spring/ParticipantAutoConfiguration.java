@@ -1,6 +1,9 @@
 package io.coordkit.spring;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.spring.internal.participant.BeanParticipants;
+import io.coordkit.spring.internal.participant.ParticipantOpener;
+import io.coordkit.spring.internal.participant.ServedParticipants;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

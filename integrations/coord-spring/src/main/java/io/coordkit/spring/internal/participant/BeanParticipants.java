@@ -1,13 +1,14 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.spring.Participants;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.BranchEndpoint;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.core.ResolvableType;
 
 /** The application's {@link Participants}. Thread-safe. */
-record BeanParticipants(ServedParticipants served) implements Participants {
+public record BeanParticipants(ServedParticipants served) implements Participants {
 
     @Override
     public <Q, R> ParticipantType<Q, R> type(String name, Class<Q> request, Class<R> result) {

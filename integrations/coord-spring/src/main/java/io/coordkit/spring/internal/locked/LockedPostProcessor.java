@@ -1,7 +1,8 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.LockClient;
+import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Adds locks to beans with {@link Locked} methods, at the place that {@link LockAdviceOrder} finds. This class runs before
- * the one for {@code @Scheduled}, which then calls the method with its lock.
+ * Adds locks to beans with {@link Locked} methods, at the place that {@link LockAdviceOrder} finds. This class runs
+ * before the one for {@code @Scheduled}, which then calls the method with its lock.
  */
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton, EnvironmentAware {

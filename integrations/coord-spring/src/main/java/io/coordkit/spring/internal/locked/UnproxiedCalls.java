@@ -1,5 +1,6 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
+import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.HashSet;

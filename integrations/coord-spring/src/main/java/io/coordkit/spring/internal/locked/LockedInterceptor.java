@@ -1,7 +1,8 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;

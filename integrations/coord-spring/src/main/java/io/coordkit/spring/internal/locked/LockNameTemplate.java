@@ -1,6 +1,7 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,8 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.internal.RemoteServices;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -28,11 +29,11 @@ final class InquiryLogs implements AutoCloseable {
     /** Returns the log of the starter's coordinator, and those of the properties, by their names. */
     Map<String, InquiryEndpoint> open(ParticipantSettings settings, Environment environment) {
         Map<String, InquiryEndpoint> logs = new HashMap<>();
-        if (beans.containsBean(CoordkitAutoConfiguration.TCC)) {
+        if (beans.containsBean(BeanNames.TCC)) {
             String home = environment.getProperty("coordkit.tcc.home", "").strip();
             logs.put(
                     home.isEmpty() ? "default" : home,
-                    beans.getBean(CoordkitAutoConfiguration.TCC, Tcc.class).inquiries());
+                    beans.getBean(BeanNames.TCC, Tcc.class).inquiries());
         }
         Objects.requireNonNullElse(settings.logs(), Map.<String, ParticipantSettings.Log>of())
                 .forEach((name, log) -> {
@@ -53,8 +54,8 @@ final class InquiryLogs implements AutoCloseable {
     private InquiryEndpoint open(String prefix, ParticipantSettings.Log log) {
         Settings settings = log.toSettings(prefix);
         String url = settings.text("url").orElse("");
-        if (url.startsWith(ApplicationClients.PREFIX)) {
-            String name = url.substring(ApplicationClients.PREFIX.length());
+        if (url.startsWith(BeanNames.CLIENT_PREFIX)) {
+            String name = url.substring(BeanNames.CLIENT_PREFIX.length());
             settings = settings.withClients(Map.of(name, beans.containsBean(name) ? beans.getBean(name) : "no bean"));
         }
         InquiryEndpoint endpoint = RemoteServices.log(settings);

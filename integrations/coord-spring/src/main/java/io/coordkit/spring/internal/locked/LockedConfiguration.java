@@ -1,6 +1,7 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.LockClient;
+import io.coordkit.spring.Locked;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Bean;
@@ -9,7 +10,7 @@ import org.springframework.context.annotation.Role;
 
 /** Makes {@link Locked} work. No setting switches this off, because the methods would then run without their locks. */
 @Configuration(proxyBeanMethods = false)
-class LockedConfiguration {
+public class LockedConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

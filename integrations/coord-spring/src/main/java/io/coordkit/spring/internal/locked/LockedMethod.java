@@ -1,8 +1,9 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.Mutex;
+import io.coordkit.spring.Locked;
 import io.coordkit.spring.Locked.IfBusy;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

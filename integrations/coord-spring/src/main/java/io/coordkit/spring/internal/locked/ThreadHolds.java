@@ -1,7 +1,9 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
+import io.coordkit.spring.Locked;
+import io.coordkit.spring.internal.CallerTransaction;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,7 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
+import io.coordkit.spring.Locked;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,10 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockTimeoutException;
+import io.coordkit.spring.Locked;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.config.Settings;
 import java.time.Duration;

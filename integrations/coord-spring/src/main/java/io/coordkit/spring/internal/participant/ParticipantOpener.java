@@ -1,4 +1,4 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
@@ -23,8 +23,8 @@ import org.springframework.util.ClassUtils;
  * Opens the {@link ServedParticipants} when all beans exist, and closes them before the beans that they use. Spring
  * calls its methods one after the other.
  */
-final class ParticipantOpener implements SmartInitializingSingleton, DisposableBean, BranchAdmins {
-    static final String NAME = "coordkitParticipantOpener";
+public final class ParticipantOpener implements SmartInitializingSingleton, DisposableBean, BranchAdmins {
+    public static final String NAME = "coordkitParticipantOpener";
 
     private final ServedParticipants served;
     private final ConfigurableListableBeanFactory beans;
@@ -34,7 +34,7 @@ final class ParticipantOpener implements SmartInitializingSingleton, DisposableB
     private final List<BranchEndpoint> opened = new CopyOnWriteArrayList<>();
 
     /** @param threads have the inheritable values of the thread that started the application */
-    ParticipantOpener(
+    public ParticipantOpener(
             ServedParticipants served,
             ConfigurableListableBeanFactory beans,
             Environment environment,

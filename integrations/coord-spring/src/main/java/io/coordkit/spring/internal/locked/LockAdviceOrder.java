@@ -1,4 +1,4 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import java.util.ArrayList;
 import java.util.List;

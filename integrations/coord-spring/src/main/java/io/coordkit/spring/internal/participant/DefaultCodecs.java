@@ -1,4 +1,4 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import com.google.protobuf.MessageLite;
 import io.coordkit.ConfigurationException;

@@ -1,6 +1,10 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.spring.OnCancel;
+import io.coordkit.spring.OnConfirm;
+import io.coordkit.spring.OnTry;
+import io.coordkit.spring.Participant;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.spring.internal.SpringFramework;
 import io.coordkit.txn.tcc.StepContext;

@@ -1,4 +1,4 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.locked;
 
 import io.coordkit.internal.AsyncAttempt;
 import io.coordkit.internal.Threads;
@@ -6,6 +6,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.Mutex;
+import io.coordkit.spring.Locked;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

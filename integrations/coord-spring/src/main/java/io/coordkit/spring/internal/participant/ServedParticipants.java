@@ -1,6 +1,7 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.spring.Participant;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -20,14 +21,14 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * The endpoints of all beans with {@link Participant}. They exist before these beans do. So the coordinator can have
  * them, although a participant's bean may need the coordinator. Thread-safe.
  */
-final class ServedParticipants {
+public final class ServedParticipants {
     /** Names are parts of properties and of URLs. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     private final Map<String, Declared> declared = new TreeMap<>();
 
     /** Creates no bean. */
-    ServedParticipants(ListableBeanFactory beans) {
+    public ServedParticipants(ListableBeanFactory beans) {
         for (String bean : beans.getBeanNamesForAnnotation(Participant.class)) {
             if (!bean.startsWith("scopedTarget.")) { // its proxy is a bean too
                 add(bean, Objects.requireNonNull(beans.findAnnotationOnBean(bean, Participant.class)));
@@ -49,7 +50,7 @@ final class ServedParticipants {
     }
 
     /** The endpoints by the names of their participants. Closing an endpoint has no effect. */
-    Map<String, BranchEndpoint> byName() {
+    public Map<String, BranchEndpoint> byName() {
         return Collections.unmodifiableMap(declared);
     }
 

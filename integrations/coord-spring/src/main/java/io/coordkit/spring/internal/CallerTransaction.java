@@ -1,4 +1,4 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -7,11 +7,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * The Spring transaction that a caller of Coordkit has begun. This class can only be used if {@code spring-tx} is on
  * the class path.
  */
-final class CallerTransaction {
+public final class CallerTransaction {
     private CallerTransaction() {}
 
     /** Returns whether the current thread has a transaction that has not ended. */
-    static boolean isOpen() {
+    public static boolean isOpen() {
         // A transaction still counts as active while it calls its afterCompletion methods.
         return TransactionSynchronizationManager.isActualTransactionActive()
                 && TransactionSynchronizationManager.isSynchronizationActive();
@@ -21,7 +21,7 @@ final class CallerTransaction {
      * Releases a lock when the transaction of the current thread has ended, or at once if there is none. If the check
      * before the commit throws an exception, the transaction is rolled back.
      */
-    static void releaseAfter(Runnable check, Runnable release) {
+    public static void releaseAfter(Runnable check, Runnable release) {
         if (!isOpen()) {
             release.run();
             return;

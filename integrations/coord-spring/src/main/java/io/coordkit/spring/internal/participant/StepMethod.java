@@ -1,6 +1,7 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.spring.Participant;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.tcc.StepContext;

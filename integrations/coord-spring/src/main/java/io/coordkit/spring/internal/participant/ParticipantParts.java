@@ -1,7 +1,8 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.spring.Participant;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.InquiryEndpoint;

@@ -1,0 +1,76 @@
+package io.coordkit.spring.internal.locked;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.spring.Locked;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.core.env.StandardEnvironment;
+
+class LockedMethodTest {
+
+    static class Wrong {
+        @Locked("a")
+        private void hidden() {}
+
+        @Locked("a")
+        public final void fixed() {}
+
+        @Locked("#sku")
+        public void bare(String sku) {}
+
+        @Locked("a:#{#")
+        public void broken() {}
+
+        @Locked(value = "a", maxWait = "soon")
+        public void late() {}
+
+        @Locked(value = "a", atLeast = "10s")
+        public void endless() {}
+
+        @Locked(value = "a", atLeast = "10s", atMost = "5s")
+        public void reversed() {}
+
+        @Locked(value = "a", atMost = "2d")
+        public void veryLong() {}
+
+        @Locked("a")
+        public Future<String> async() {
+            hidden();
+            return new CompletableFuture<>();
+        }
+
+        @Locked(value = "a", ifBusy = Locked.IfBusy.SKIP)
+        public int count() {
+            return 0;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hidden, private",
+        "fixed, final",
+        "bare, #{#sku}",
+        "broken, a:#{#",
+        "late, maxWait must be a duration",
+        "endless, atLeast also needs atMost",
+        "reversed, atLeast must not be longer",
+        "veryLong, atMost has the limits of a TTL",
+        "async, released before the work is done",
+        "count, ifBusy=FAIL"
+    })
+    void methodThatCannotBeLocked_isRefusedAtTheStart(String name, String reason) {
+        var method = Arrays.stream(Wrong.class.getDeclaredMethods())
+                .filter(each -> each.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+        assertThatThrownBy(() -> LockedMethod.of(method, new StandardEnvironment()))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(name)
+                .hasMessageContaining(reason);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.coordkit.spring.internal.locked;
+
+import org.jspecify.annotations.NullMarked;
