@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A start that only checks the settings, for {@code coordctl doctor}. It runs {@link Coordkit#open} itself, so the two
- * cannot disagree. Stores are opened as for an {@link ReadOnlyOpening}, and their tables may be missing.
+ * cannot disagree. Stores are opened as for a {@link ReadOnlyOpening}, and their tables may be missing.
  *
  * <p>The provider of each part must call {@link #end} after it has read its settings, and before it writes anything.
  */

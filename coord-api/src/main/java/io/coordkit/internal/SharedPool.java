@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Threads that several kinds of work use by their {@link FairShares}. They exist only while there is work. Thread-safe. */
+/**
+ * Threads that several kinds of work use by their {@link FairShares}. They exist only while there is work. Thread-safe.
+ */
 public final class SharedPool {
     private static final Logger log = LoggerFactory.getLogger(SharedPool.class);
     private static final ThreadLocal<@Nullable Worker> CURRENT = new ThreadLocal<>();

@@ -3,7 +3,9 @@ package io.coordkit.testkit.sql;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
-/** What lies between a backend and its {@link SchemaAccount} in one rule of {@link SurroundingsContract}. Thread-safe. */
+/**
+ * What lies between a backend and its {@link SchemaAccount} in one rule of {@link SurroundingsContract}. Thread-safe.
+ */
 interface ConnectionSetUp extends AutoCloseable {
     /** The size of each pool, which is HikariCP's default. */
     int POOL_SIZE = 10;

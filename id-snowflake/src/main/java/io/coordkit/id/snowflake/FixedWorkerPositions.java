@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * tag, worker number, layout and epoch share one {@link IdPositions} object, so their ids never repeat. This also holds
  * for a generator that is opened after another one was closed.
  *
- * <p>A {@link IdPositions} object is removed when its generators have been garbage-collected and the clock is later than
- * its last id. Of the removed objects, only the latest time of an id is kept. New generators start after that time,
- * even if the clock was set back.
+ * <p>An {@link IdPositions} object is removed when its generators have been garbage-collected and the clock is later
+ * than its last id. Of the removed objects, only the latest time of an id is kept. New generators start after that
+ * time, even if the clock was set back.
  *
  * <p>The shared instance is static, because independent parts of a program may open generators with the same number. If
  * a second class loader loads this class, ids can repeat as if there were two processes. Thread-safe.

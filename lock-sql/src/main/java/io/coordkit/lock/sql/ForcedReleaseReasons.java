@@ -6,7 +6,8 @@ import java.sql.SQLException;
 
 /**
  * The reasons of forced releases. The lock table has only one column that can store them: the name. So each reason is
- * the row of a free lock with the name {@code revoked ID: REASON}. {@link LockRowPurge} deletes it like any other such row.
+ * the row of a free lock with the name {@code revoked ID: REASON}. {@link LockRowPurge} deletes it like any other such
+ * row.
  */
 final class ForcedReleaseReasons {
     private static final String FIND =

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Inspects the rows of locks, and releases them by force. A revoked holder's id is {@linkplain HolderColumn marked}, so the
- * renewals of all releases of Coordkit no longer find the row. Thread-safe.
+ * Inspects the rows of locks, and releases them by force. A revoked holder's id is {@linkplain HolderColumn marked}, so
+ * the renewals of all releases of Coordkit no longer find the row. Thread-safe.
  */
 final class SqlAdmin implements AdminBackend {
     /** Whether a request still has a certain grant. The arguments are those of {@link #grantOf}. */

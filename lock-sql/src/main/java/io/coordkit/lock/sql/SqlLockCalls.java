@@ -40,8 +40,8 @@ final class SqlLockCalls implements AutoCloseable {
     }
 
     /**
-     * Runs work on a connection of the executor. If there is none when the time for an answer is over, the work never runs.
-     * Otherwise it could run after later work, such as a release.
+     * Runs work on a connection of the executor. If there is none when the time for an answer is over, the work never
+     * runs. Otherwise it could run after later work, such as a release.
      */
     <T> CompletableFuture<T> call(SqlExecutor executor, SqlExecutor.Work<T> work) {
         if (closed) {

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A request for a lock. Its id is in the lock's row while it has the lock. Thread-safe, and equal only to itself. */
 final class SqlRequest implements Candidacy {
-    /** When a waiter asks again even if it is not woken. The {@link SqlWakeups} wake it in time, also after failures. */
+    /**
+     * When a waiter asks again even if it is not woken. The {@link SqlWakeups} wake it in time, also after failures.
+     */
     private static final Duration ASK_AGAIN = Duration.ofMinutes(5);
 
     private final SqlDatabase database;

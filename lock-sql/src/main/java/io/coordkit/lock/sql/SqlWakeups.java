@@ -25,11 +25,12 @@ import org.slf4j.LoggerFactory;
  * Wakes the waiters of one client when their locks may be free. It has a thread while a lock is busy for a waiter, and a
  * little longer. It borrows a connection for each poll.
  *
- * <p>While the {@link ReleaseListener} listens, a release wakes the next waiter at once. In addition, one query for all names
- * looks for free locks: when a lock has expired, and every 5 s. So it also finds locks whose notification was lost,
- * because the releasing client died before it sent the notification, or because the notified client had died. The
+ * <p>While the {@link ReleaseListener} listens, a release wakes the next waiter at once. In addition, one query for all
+ * names looks for free locks: when a lock has expired, and every 5 s. So it also finds locks whose notification was
+ * lost, because the releasing client died before it sent the notification, or because the notified client had died. The
  * clients that come next in the queue look sooner: when the lock is no longer reserved for the notified client. A
- * waiter that has missed its notification is no longer in the queue. The query finds that too, and the waiter asks again.
+ * waiter that has missed its notification is no longer in the queue. The query finds that too, and the waiter asks
+ * again.
  *
  * <p>Without notifications, the same query runs more often. Its interval is a tenth of the time for which the latest
  * waiter has waited, between 5 ms and 1 s. So polling makes a wait longer by a tenth at most, and many clients that

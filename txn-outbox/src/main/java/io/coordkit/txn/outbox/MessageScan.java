@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * of each key in it, and continues after the page's last key. So a key costs at most one page, however long its backlog
  * is. Each pass starts anew, and so finds messages that were committed late.
  *
- * <p>A scan claims for one kind of {@link AttemptKind}, and pauses while that kind has no room. So all keys get their turn.
- * Used only by the sender's thread.
+ * <p>A scan claims for one kind of {@link AttemptKind}, and pauses while that kind has no room. So all keys get their
+ * turn. Used only by the sender's thread.
  */
 final class MessageScan {
     private static final int SMALLEST_PAGE = 8;

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An outbox that is open: it writes messages, and owns a {@link MessageSender} for each of its destinations. Thread-safe. */
+/**
+ * An outbox that is open: it writes messages, and owns a {@link MessageSender} for each of its destinations.
+ * Thread-safe.
+ */
 final class OpenOutbox implements Outbox, WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(OpenOutbox.class);
 

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * without ending the branch. So the other ids there are those of dead processes, or of processes in which the call
  * still runs. With too many of them, the branch is stopped. If one of these calls returns after all, it continues.
  *
- * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a turn among the {@link CrashSuspects},
- * and is counted again only when it has that turn. Thread-safe.
+ * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a turn among the
+ * {@link CrashSuspects}, and is counted again only when it has that turn. Thread-safe.
  */
 final class RepeatedEnds {
     /** The first call is not counted, so one more process may have died. */

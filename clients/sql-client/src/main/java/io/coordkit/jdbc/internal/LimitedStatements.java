@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Statements that are ended on the server if they take too long, while {@link StatementWatchdog} watches them. A statement that
- * was cancelled fails, also if the server reports success. Only {@link #runForUser} is thread-safe.
+ * Statements that are ended on the server if they take too long, while {@link StatementWatchdog} watches them. A
+ * statement that was cancelled fails, also if the server reports success. Only {@link #runForUser} is thread-safe.
  */
 public class LimitedStatements extends Statements {
     private final Duration answerLimit;

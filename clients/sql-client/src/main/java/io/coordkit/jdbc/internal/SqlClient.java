@@ -116,7 +116,9 @@ public final class SqlClient {
         return ofPool.isPresent() && session.connection().getSchema() != null ? ofPool : Optional.empty();
     }
 
-    /** The data source, by which a framework finds its transactions. Only a {@link SqlExecutor} borrows its connections. */
+    /**
+     * The data source, by which a framework finds its transactions. Only a {@link SqlExecutor} borrows its connections.
+     */
     public DataSource source() {
         return connections.source();
     }

@@ -79,7 +79,8 @@ public final class SqlExecutor {
      * Runs work, and repeats it as the rules say.
      *
      * @throws BackendUnreachableException if the database fails. The work may have taken effect. The cause is the
-     *     database's exception, for {@link SqlFailureKind#of}. Other unchecked exceptions of the work are thrown as they are
+     *     database's exception, for {@link SqlFailureKind#of}. Other unchecked exceptions of the work are thrown as
+     *     they are
      */
     public <T> T call(SqlRetryPolicy repeats, Work<T> work) {
         return repeat(repeats, attempt -> once(work));

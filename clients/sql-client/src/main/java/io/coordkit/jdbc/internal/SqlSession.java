@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One use of a borrowed connection. Outside of {@link #inTransaction}, each statement commits by itself. Statements and
- * commits that run through this class have a time limit on the server; see {@link StatementTimeouts}. Those that run directly on
- * {@link #connection} only have the limit for the answer. Not thread-safe.
+ * commits that run through this class have a time limit on the server; see {@link StatementTimeouts}. Those that run
+ * directly on {@link #connection} only have the limit for the answer. Not thread-safe.
  */
 public final class SqlSession extends LimitedStatements implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlSession.class);

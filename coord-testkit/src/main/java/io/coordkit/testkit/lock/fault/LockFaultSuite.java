@@ -16,8 +16,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Tests how a lock behaves during faults. Three processes compete for the lock and write to a resource that it guards,
- * and the test causes a fault. Then it compares the recorded events with the models that {@code ResourceHistory} describes.
- * Each fault is tested on servers of its own, and has a row in the table of {@code docs/contributors/guarantees.md}.
+ * and the test causes a fault. Then it compares the recorded events with the models that {@code ResourceHistory}
+ * describes. Each fault is tested on servers of its own, and has a row in the table of
+ * {@code docs/contributors/guarantees.md}.
  *
  * <p>For a Coordkit lock, the following must be true after every fault:
  *

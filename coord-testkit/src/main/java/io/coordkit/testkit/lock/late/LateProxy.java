@@ -17,8 +17,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * A TCP proxy that applies the faults of a {@link FaultyRoute} to single requests. It keeps the order of the bytes within a
- * connection. So a delay also holds back what follows, and a loss ends the connection. Thread-safe.
+ * A TCP proxy that applies the faults of a {@link FaultyRoute} to single requests. It keeps the order of the bytes
+ * within a connection. So a delay also holds back what follows, and a loss ends the connection. Thread-safe.
  */
 final class LateProxy implements AutoCloseable {
     private final ServerSocket listener;

@@ -113,7 +113,10 @@ public record AttentionSummary(long count, List<Group> groups) {
         return new AttentionSummary(groups.stream().mapToLong(Group::count).sum(), groups);
     }
 
-    /** Reads all items that need attention. An admin that the application has wrapped is no {@link AttentionCause.Source}. */
+    /**
+     * Reads all items that need attention. An admin that the application has wrapped is no
+     * {@link AttentionCause.Source}.
+     */
     static AttentionSummary byReading(Function<SectionQuery, SectionPage> list, Function<SectionRow, String> cause) {
         Map<String, String> filters = Map.of("state", "attention");
         Function<String, SectionPage> after =

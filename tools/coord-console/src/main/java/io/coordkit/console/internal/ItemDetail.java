@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything about one item. All values have the types of {@link SectionRow#cells}. Payloads appear only with their size.
+ * Everything about one item. All values have the types of {@link SectionRow#cells}. Payloads appear only with their
+ * size.
  *
  * @param facts values beyond those of the row, in the order in which to show them
  * @param parts lists of what the item consists of, such as the branches of a transaction

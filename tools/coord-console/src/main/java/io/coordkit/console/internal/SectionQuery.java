@@ -17,7 +17,7 @@ import java.util.Optional;
 public record SectionQuery(Map<String, String> filters, String after, int limit) {
     public static final int MOST_ROWS = 1_000;
 
-    /** The filter for the items of a {@link AttentionSummary.Group}. The page has no field for it. */
+    /** The filter for the items of an {@link AttentionSummary.Group}. The page has no field for it. */
     public static final String CAUSE = "cause";
 
     static final Duration OLDEST = Duration.ofDays(36_500);

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
- * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and takes no thread.
- * Thread-safe.
+ * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and takes no
+ * thread. Thread-safe.
  */
 public final class ParticipantWorkers {
     public static final int DEFAULT_THREADS = 8;

@@ -44,7 +44,10 @@ public final class LocalTransaction {
         T run(Connection lent) throws SQLException;
     }
 
-    /** @param sql a {@link SqlSession}, an {@link AdoptedConnection}, or plain statements in the caller's own transaction */
+    /**
+     * @param sql a {@link SqlSession}, an {@link AdoptedConnection}, or plain statements in the caller's own
+     * transaction
+     */
     LocalTransaction(Statements sql, String name) {
         this.sql = sql;
         this.blocker = new CommitBlocker(sql.connection(), name, inDoubt -> {

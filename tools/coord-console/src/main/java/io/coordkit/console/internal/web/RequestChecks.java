@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Refuses requests of other pages, and input beyond the limits. Each method throws a {@link RefusedRequestException}. */
+/**
+ * Refuses requests of other pages, and input beyond the limits. Each method throws a {@link RefusedRequestException}.
+ */
 final class RequestChecks {
     static final int LONGEST_BODY = 256 * 1024;
     static final int LONGEST_QUERY = 16 * 1024;
