@@ -80,12 +80,12 @@ class StuckPreparedBranchesTest {
     /** Other tests may have prepared branches on the same server. */
     private List<String> inDoubt(String field) {
         String ours = shop.ctl("in-doubt", "-o", "json")
-                .expect(Exit.DONE)
+                .expect(ExitCode.DONE)
                 .out()
                 .lines()
                 .filter(line -> line.contains(gid))
                 .collect(Collectors.joining());
-        return values(new Ctl(Exit.DONE, ours, ""), field);
+        return values(new Ctl(ExitCode.DONE, ours, ""), field);
     }
 
     private static List<String> items(String url) {

@@ -1,12 +1,13 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.sql.Failure;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.Table;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,9 +22,9 @@ import java.util.Optional;
 final class OnePhaseOutcomes {
     static final String TABLE = "coordkit_xa_outcome";
 
-    private final Table table;
+    private final QualifiedTable table;
 
-    OnePhaseOutcomes(Table table) {
+    OnePhaseOutcomes(QualifiedTable table) {
         this.table = table;
     }
 
@@ -45,7 +46,7 @@ final class OnePhaseOutcomes {
         try {
             insert(sql, gid, false, shortened);
         } catch (SQLException e) {
-            if (Failure.of(e) != Failure.UNSTORABLE_TEXT) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.UNSTORABLE_TEXT) {
                 throw e;
             }
             insert(sql, gid, false, shortened.replaceAll("[^\\p{ASCII}]", "?"));
@@ -65,7 +66,7 @@ final class OnePhaseOutcomes {
                     reason);
             return true;
         } catch (SQLException e) {
-            if (Failure.of(e) == Failure.DUPLICATE_KEY) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.DUPLICATE_KEY) {
                 return false;
             }
             throw e;

@@ -17,6 +17,8 @@ import io.coordkit.txn.coordinator.DetachedInquiries;
 import io.coordkit.txn.internal.SingleRuns;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -78,14 +80,14 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     private final ThreadLocal<XaTransaction> current = new ThreadLocal<>();
 
     private final AtomicInteger serial = new AtomicInteger();
-    private final @Nullable OnePhase onePhase;
+    private final @Nullable OnePhaseCommit onePhase;
     private final EarlierRuns earlierRuns = new EarlierRuns(this::outcome);
     private final List<InDoubtScan> scans;
 
     private TwoPhaseCoordinator(
             Coordinator coordinator,
             Map<String, OpenDatabase> databases,
-            @Nullable OnePhase onePhase,
+            @Nullable OnePhaseCommit onePhase,
             List<InDoubtScan> scans,
             SystemScheduler scheduler) {
         super(coordinator);
@@ -283,7 +285,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                         home());
             }
             Map<String, OpenDatabase> opened = new ConcurrentHashMap<>();
-            OnePhase outcomes = onePhase ? new OnePhase() : null;
+            OnePhaseCommit outcomes = onePhase ? new OnePhaseCommit() : null;
             try {
                 Coordinator coordinator = build(identity -> {
                     DatabaseOpener.openAll(databases.values(), schemas, identity, opened);

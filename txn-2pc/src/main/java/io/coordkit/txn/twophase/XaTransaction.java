@@ -7,6 +7,10 @@ import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.Enlistment;
 import io.coordkit.txn.coordinator.Start;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
+import io.coordkit.txn.twophase.internal.database.XaBranch;
+import io.coordkit.txn.twophase.internal.database.XaErrors;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
@@ -230,7 +234,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     /**
      * Whether one of the transaction's databases has stored an outcome of an earlier run with the same global id (gid).
      */
-    boolean hasOnePhaseOutcome(OnePhase onePhase) {
+    boolean hasOnePhaseOutcome(OnePhaseCommit onePhase) {
         return begun.entrySet().stream()
                 .anyMatch(each -> onePhase.hasOutcome(database(each.getKey()), each.getValue()));
     }

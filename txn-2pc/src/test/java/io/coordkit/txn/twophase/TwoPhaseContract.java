@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.Failure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
@@ -34,6 +34,9 @@ import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.twophase.FragileProcess.Point;
 import io.coordkit.txn.twophase.FragileProcess.Victim;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
+import io.coordkit.txn.twophase.internal.database.XaBranch;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -574,7 +577,7 @@ abstract class TwoPhaseContract {
                 insert(tx, "orders", "rolled back");
                 SQLException failure = deadlock.strike(tx.connection("orders"));
                 assertThat(Stream.iterate(failure, Objects::nonNull, SQLException::getNextException))
-                        .anyMatch(cause -> Failure.of(cause).isContention());
+                        .anyMatch(cause -> SqlFailureKind.of(cause).isContention());
                 try {
                     insert(tx, "orders", "after it");
                 } catch (SQLException saysSo) {

@@ -4,7 +4,7 @@ import io.coordkit.internal.Runbook;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.GuardRow.State;
+import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.Runbook;
-import io.coordkit.jdbc.internal.Session;
+import io.coordkit.jdbc.internal.SqlSession;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ final class TransactionEnd {
     }
 
     /** @param check throws if the transaction must not commit */
-    void commit(Session session, CommitBlocker.Check check) throws SQLException {
+    void commit(SqlSession session, CommitBlocker.Check check) throws SQLException {
         if (isOver) { // a listener commits its own late writes
             session.commit();
             return;
@@ -83,7 +83,7 @@ final class TransactionEnd {
         }
     }
 
-    void rollback(Session session) {
+    void rollback(SqlSession session) {
         session.rollback();
         isOver = true;
     }

@@ -1,0 +1,282 @@
+package io.coordkit.lock.internal.engine;
+
+import io.coordkit.internal.LogText;
+import io.coordkit.internal.Runbook;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.spi.Answer;
+import io.coordkit.lock.spi.Candidacy;
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.observe.CoordEvent.LockAcquired;
+import io.coordkit.observe.CoordEvent.LockCallFailed;
+import io.coordkit.observe.CoordEvent.LockLost;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * One lock in one client. It changes the {@link LockState} in one transition at a time. Then it carries out the actions
+ * that the transition has requested: calls to the store, answers to waiters, timers, callbacks, events and log lines.
+ *
+ * <p>Transitions run under a guard, which is a local lock. The actions run after the guard is released, so that no code
+ * of the backend or of the user runs under it. If the client is fair or the lock is a read-write lock, each waiter has
+ * its own instance of this class, and so its own place in the store's queue.
+ */
+final class LockDriver implements LockEffects {
+    private static final Logger log = LoggerFactory.getLogger(LockDriver.class);
+
+    private final LockId id;
+    private final LockEngine client;
+    private final LockTiming timing;
+    private final ReentrantLock guard = new ReentrantLock();
+    private final EffectQueue effects = new EffectQueue();
+    private final LockState state;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private @Nullable LockRequest watched;
+
+    LockDriver(LockId id, LockEngine client) {
+        this.id = id;
+        this.client = client;
+        FixedLease lease = id.lease();
+        LockOptions options = client.options;
+        if (lease == null) {
+            this.timing = client.timing;
+        } else {
+            options = new LockOptions(lease.atMost(), 0);
+            this.timing = new LockTiming(client.runtime.scheduler(), lease.atMost());
+        }
+        boolean ordered = lease == null && client.backend.keepsOrder();
+        this.state = new LockState(id, options, timing, effects, ordered, this::newCandidacy);
+    }
+
+    private Candidacy newCandidacy(LockRequest request) {
+        return id.newCandidacy(
+                client.backend,
+                client.options.ttl(),
+                () -> update(now -> now.woken(request)),
+                timing,
+                request::isReceived);
+    }
+
+    LockId id() {
+        return id;
+    }
+
+    LockTiming timing() {
+        return timing;
+    }
+
+    /** Returns whether the process has begun to exit. */
+    boolean isExiting() {
+        return client.exit.hasBegun();
+    }
+
+    String name() {
+        return id.name();
+    }
+
+    /** Returns the name for log lines. */
+    String label() {
+        return id.label();
+    }
+
+    /**
+     * Completes when no caller in this client waits for the lock or holds it, and its release in the store is complete.
+     */
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    /** Changes the state, then carries out the requested actions. */
+    void update(Consumer<LockState> transition) {
+        List<Consumer<LockEffects>> due;
+        guard.lock();
+        try {
+            transition.accept(state);
+            due = afterTransition();
+        } finally {
+            guard.unlock();
+        }
+        due.forEach(this::carryOut);
+    }
+
+    /** Changes the state, then carries out the requested actions, and returns the result of the transition. */
+    <T> T compute(Function<LockState, T> transition) {
+        T result;
+        List<Consumer<LockEffects>> due;
+        guard.lock();
+        try {
+            result = transition.apply(state);
+            due = afterTransition();
+        } finally {
+            guard.unlock();
+        }
+        due.forEach(this::carryOut);
+        return result;
+    }
+
+    /**
+     * Tells the watchdog whether this client holds the lock, and returns the requested actions. This runs under the
+     * guard, so that the watchdog hears of grants and losses in the right order.
+     */
+    private List<Consumer<LockEffects>> afterTransition() {
+        LockRequest owned = state.owned();
+        if (owned != watched) {
+            if (watched != null) {
+                client.watchdog.unwatch(watched);
+            }
+            if (owned != null) {
+                client.watchdog.watch(owned, this);
+            }
+            watched = owned;
+        }
+        return effects.takeAll();
+    }
+
+    /**
+     * Carries out one action. If it fails, the failure is logged, and the other actions still run. Otherwise callers
+     * could wait for the lock forever.
+     */
+    private void carryOut(Consumer<LockEffects> effect) {
+        try {
+            effect.accept(this);
+        } catch (RuntimeException | Error e) {
+            log.error("Lock '{}': an internal action failed; continuing. {}", label(), Runbook.INTERNAL_TASK.see(), e);
+        }
+    }
+
+    @Override
+    public void request(LockRequest request, boolean once) {
+        Candidacy candidacy = request.candidacy();
+        Supplier<CompletionStage<Answer>> call = once ? candidacy::requestOnce : candidacy::request;
+        var unused = callStore(call).whenComplete((answer, error) -> {
+            boolean behindOthers = candidacy.isBehindOthers();
+            update(now -> {
+                if (behindOthers && answer instanceof Answer.Pending) {
+                    now.behindOthers();
+                }
+                now.answered(request, answer, error);
+            });
+        });
+    }
+
+    @Override
+    public void release(LockRequest request) {
+        var unused = callStore(request.candidacy()::abandon)
+                .whenComplete((done, error) -> update(now -> now.releaseAnswered(request, error)));
+    }
+
+    /**
+     * Calls the backend. If the backend throws an exception, which its contract forbids, this counts as a failed
+     * answer.
+     */
+    private static <T> CompletionStage<T> callStore(Supplier<CompletionStage<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    @Override
+    public void schedule(RetryTimer timer, Duration delay, Consumer<LockState> transition) {
+        timer.start(client.runtime.scheduler(), delay, () -> update(transition));
+    }
+
+    @Override
+    public void acquired(Waiter waiter, LockOwnership ownership, boolean handedOver) {
+        try {
+            Duration waited = client.timing.since(waiter.startedAt());
+            observe(new LockAcquired(id.name(), ownership.token(), waited, handedOver));
+        } finally {
+            waiter.acquired(new LockHold(this, ownership));
+        }
+    }
+
+    @Override
+    public void lost(LockOwnership ownership, List<Runnable> listeners, String reason) {
+        log.atLevel(reason.equals(LockState.CLIENT_CLOSED) ? Level.DEBUG : Level.WARN)
+                .log(
+                        "Lock '{}' with token {} was lost after {}: {}. Its holder must stop. Resources that check the"
+                                + " token refuse its writes",
+                        label(),
+                        ownership.token(),
+                        client.timing.since(ownership.since()),
+                        reason);
+        // In the store, the lock may still belong to this client. It is released there after the onLost actions, or
+        // after one TTL if they take longer.
+        Runnable release = () -> update(now -> ownership.request().release());
+        if (listeners.isEmpty()) {
+            release.run();
+        } else {
+            client.runtime.scheduler().schedule(client.options.ttl(), release);
+            runCallback(() -> {
+                listeners.forEach(this::runLogged);
+                release.run();
+            });
+        }
+        observe(new LockLost(id.name(), ownership.token(), reason));
+    }
+
+    @Override
+    public void runListener(Runnable listener) {
+        runCallback(() -> runLogged(listener));
+    }
+
+    private void runCallback(Runnable callback) {
+        try {
+            client.runtime.callbacks().execute(callback);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            // The executor is closed or full, or the process cannot start another thread. So use the current one.
+            callback.run();
+        }
+    }
+
+    private void runLogged(Runnable listener) {
+        try {
+            listener.run();
+        } catch (RuntimeException | Error e) {
+            log.error("Lock '{}': an onLost action failed. {}", label(), Runbook.APPLICATION_CODE.see(), e);
+        }
+    }
+
+    @Override
+    public void observe(CoordEvent event) {
+        client.observer.on(event);
+    }
+
+    @Override
+    public void callFailed(LockRequest request, String call, Throwable failure, boolean first) {
+        String message = LogText.brief(failure);
+        if (first) {
+            String valid = call.equals("renew") ? "; the lock stays valid for another " + request.remaining() : "";
+            log.warn(
+                    "Lock '{}': the call '{}' to the store failed ({}). It is repeated{}",
+                    label(),
+                    call,
+                    message,
+                    valid);
+        }
+        observe(new LockCallFailed(id.name(), call, message));
+    }
+
+    @Override
+    public void releaseUnacknowledged() {
+        log.warn("Lock '{}': the store never acknowledged the release. The lock has expired there by now", label());
+    }
+
+    @Override
+    public void retired() {
+        client.retired(this);
+        ended.complete(null);
+    }
+}

@@ -1,0 +1,235 @@
+package io.coordkit.lock.internal.engine;
+
+import io.coordkit.internal.BoundedClose;
+import io.coordkit.internal.Threads;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockException;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.LockRuntime;
+import io.coordkit.lock.Mutex;
+import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.observe.CoordEvent.LockNotAcquired;
+import io.coordkit.observe.CoordEvent.LockRequested;
+import io.coordkit.observe.CoordObserver;
+import io.coordkit.time.Uninterruptibly;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The locks of one {@link LockClient}. It has one {@link LockDriver} for each lock in use, and one
+ * {@link RenewalWatchdog} for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its
+ * own {@link LockDriver}, and so its own place in the store's queue. Thread-safe.
+ */
+public final class LockEngine {
+    /** The low bits of a fencing token, which count the hand-overs within one client. */
+    public static final int HAND_OVER_BITS = 10;
+
+    private static final Logger log = LoggerFactory.getLogger(LockClient.class);
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
+    private static final int LOGGED_NAMES = 10;
+    /**
+     * The time that is always left for closing the backend, even if the releases have taken the whole
+     * {@link #CLOSE_WAIT}.
+     */
+    private static final Duration LEAST_CLOSE_WAIT = Duration.ofMillis(500);
+
+    final LockBackend backend;
+    final LockOptions options;
+    final LockRuntime runtime;
+    final Function<LockException, String> detail;
+    final CoordObserver observer;
+    final LockTiming timing;
+    final RenewalWatchdog watchdog;
+    final ExitHook exit;
+    final Map<JdkLock.Owner, JdkLock.Owned> threadLocks = new ConcurrentHashMap<>();
+
+    private final ConcurrentHashMap<String, LockDriver> shared = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<LockId.Lock, Set<LockDriver>> separate = new ConcurrentHashMap<>();
+    private final Threads threads = Threads.ofOpener();
+    private volatile boolean closed;
+
+    /** The function {@code detail} returns the message of an exception without the lock's name. */
+    public LockEngine(
+            LockBackend backend, LockOptions options, LockRuntime runtime, Function<LockException, String> detail) {
+        this.backend = backend;
+        this.options = options;
+        this.runtime = runtime;
+        this.detail = detail;
+        this.observer = runtime.observer().forBackend(backend.name());
+        this.timing = new LockTiming(runtime.scheduler(), options.ttl());
+        this.watchdog = new RenewalWatchdog(this);
+        this.exit = new ExitHook(threads, () -> releasesOf(inUse(), LockRequest::ended));
+        exit.register();
+    }
+
+    public Mutex mutex(String name) {
+        return new ClientMutex(this, LockId.mutex(name));
+    }
+
+    public Mutex readLock(String name) {
+        return new ClientMutex(this, new LockId(name, LockId.Kind.READ, null));
+    }
+
+    public Mutex writeLock(String name) {
+        return new ClientMutex(this, new LockId(name, LockId.Kind.WRITE, null));
+    }
+
+    public CoordObserver observer() {
+        return observer;
+    }
+
+    /** Puts a waiter into the queue of the lock that it waits for. */
+    LockDriver enqueue(LockId id, Waiter waiter) {
+        requireOpen();
+        observer.on(new LockRequested(id.name()));
+        return options.fair() || id.isSeparate() ? enqueueSeparately(id, waiter) : enqueueShared(id, waiter);
+    }
+
+    private LockDriver enqueueSeparately(LockId id, Waiter waiter) {
+        CompletableFuture<?> releases = releasesBefore(waiter, id);
+        LockDriver lock = new LockDriver(id, this);
+        separate.compute(id.lock(), (key, others) -> {
+            Set<LockDriver> all = others == null ? ConcurrentHashMap.newKeySet() : others;
+            all.add(lock);
+            return all;
+        });
+        if (!join(lock, waiter, releases)) {
+            waiter.failed(new IllegalStateException("Lock client was closed while waiting for '" + id.name() + "'"));
+            observer.on(new LockNotAcquired(id.name(), "closed", timing.since(waiter.startedAt())));
+        }
+        if (closed) {
+            lock.update(LockState::shutDown);
+        }
+        return lock;
+    }
+
+    /** Adds a waiter to the lock. Its first request to the store is sent after the given releases. */
+    private static boolean join(LockDriver lock, Waiter waiter, CompletableFuture<?> releases) {
+        boolean delayed = !releases.isDone();
+        if (delayed) {
+            lock.update(state -> state.delay(true));
+        }
+        boolean joined = lock.compute(state -> state.join(waiter));
+        if (delayed) {
+            var unused = releases.whenComplete((done, failure) -> lock.update(state -> state.delay(false)));
+        }
+        return joined;
+    }
+
+    /**
+     * Returns the releases of the same lock that this client has begun with other requests. A tryAcquire() call takes
+     * the store's first answer. So it must wait for them, or it would find the lock busy.
+     */
+    private CompletableFuture<?> releasesBefore(Waiter waiter, LockId id) {
+        Set<LockDriver> others = separate.getOrDefault(id.lock(), Set.of());
+        LockDriver other = id.isSeparate() ? shared.get(id.name()) : null;
+        if (waiter.waits() || (others.isEmpty() && other == null)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return releasesOf(Stream.concat(others.stream(), Stream.ofNullable(other)), LockRequest::releaseAnswered);
+    }
+
+    /** Returns a future that completes when each release that these locks have begun has reached a stage. */
+    private static CompletableFuture<?> releasesOf(
+            Stream<LockDriver> locks, Function<LockRequest, CompletableFuture<?>> stage) {
+        return CompletableFuture.allOf(locks.flatMap(lock -> lock.compute(LockState::releases).stream())
+                .map(stage)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("Lock client is closed");
+        }
+    }
+
+    private LockDriver enqueueShared(LockId id, Waiter waiter) {
+        CompletableFuture<?> releases = releasesBefore(waiter, id);
+        while (true) {
+            LockDriver lock = shared.computeIfAbsent(id.name(), key -> new LockDriver(id, this));
+            if (join(lock, waiter, releases)) {
+                if (closed) {
+                    lock.update(LockState::shutDown);
+                }
+                return lock;
+            }
+            shared.remove(id.name(), lock);
+        }
+    }
+
+    void retired(LockDriver lock) {
+        shared.remove(lock.name(), lock);
+        separate.computeIfPresent(lock.id().lock(), (key, others) -> {
+            others.remove(lock);
+            return others.isEmpty() ? null : others;
+        });
+    }
+
+    private Stream<LockDriver> inUse() {
+        return Stream.concat(
+                shared.values().stream(), separate.values().stream().flatMap(Set::stream));
+    }
+
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        // All waits must end first. Otherwise a lock that is released below could be handed over to a waiter.
+        inUse().forEach(lock -> lock.update(LockState::endWaits));
+        List<String> held = inUse().filter(lock -> lock.compute(state -> state.owned() != null))
+                .map(LockDriver::label)
+                .toList();
+        if (!held.isEmpty()) {
+            log.warn(
+                    "Lock client was closed while it held {} locks, among them {}. They are released, and their"
+                            + " holders are told of the loss. Close the holds before the client",
+                    held.size(),
+                    held.subList(0, Math.min(held.size(), LOGGED_NAMES)));
+        }
+        List<CompletableFuture<Void>> endings = new ArrayList<>();
+        inUse().forEach(lock -> {
+            lock.update(LockState::shutDown);
+            endings.add(lock.ended());
+        });
+        Duration wait = options.ttl().compareTo(CLOSE_WAIT) < 0 ? options.ttl() : CLOSE_WAIT;
+        long closingSince = System.nanoTime();
+        try {
+            // An interrupt does not end this wait, because locks that are not released stay taken for their TTL.
+            var unused =
+                    Uninterruptibly.get(CompletableFuture.allOf(endings.toArray(CompletableFuture<?>[]::new)), wait);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("A lock failed to shut down", e);
+        } catch (TimeoutException e) {
+            log.warn(
+                    "Lock client was closed, but the store did not acknowledge every release within {}. {} locks stay"
+                            + " taken until their TTL of {} has passed, among them {}",
+                    wait,
+                    inUse().count(),
+                    options.ttl(),
+                    inUse().limit(LOGGED_NAMES).map(LockDriver::label).toList());
+        } finally {
+            exit.unregister();
+            runtime.close();
+            Duration left = wait.minusNanos(System.nanoTime() - closingSince);
+            String name = backend.name();
+            if (!BoundedClose.run(
+                    threads, name, left.compareTo(LEAST_CLOSE_WAIT) < 0 ? LEAST_CLOSE_WAIT : left, backend::close)) {
+                log.warn(
+                        "Lock client was closed, but {} does not answer. Its connection is closed in the background",
+                        name);
+            }
+        }
+    }
+}

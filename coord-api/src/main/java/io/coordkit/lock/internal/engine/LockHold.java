@@ -1,0 +1,160 @@
+package io.coordkit.lock.internal.engine;
+
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockLostException;
+import io.coordkit.lock.LockUnreachableException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The standard {@link Hold}. The first hold of a lock and the holds that were re-entered from it share one
+ * {@link LockOwnership}.
+ */
+final class LockHold implements Hold {
+    private final LockDriver lock;
+    private final LockOwnership ownership;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    LockHold(LockDriver lock, LockOwnership ownership) {
+        this.lock = lock;
+        this.ownership = ownership;
+    }
+
+    @Override
+    public String name() {
+        return lock.name();
+    }
+
+    @Override
+    public long token() {
+        return ownership.token();
+    }
+
+    @Override
+    public Duration remaining() {
+        return closed.get() || ownership.lossReason() != null
+                ? Duration.ZERO
+                : ownership.request().remaining();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return !remaining().isZero();
+    }
+
+    @Override
+    public void check() {
+        requireOpen();
+        if (ownership.lossReason() == null && ownership.request().remaining().isZero()) {
+            lock.update(LockState::loseIfExpired);
+        }
+        String reason = ownership.lossReason();
+        if (reason != null) {
+            throw lostBecause(reason);
+        }
+    }
+
+    @Override
+    public Hold reenter() {
+        check();
+        if (!lock.compute(state -> ownership.enter())) {
+            String reason = ownership.lossReason();
+            throw lostBecause(reason == null ? "it was released meanwhile" : reason);
+        }
+        return new LockHold(lock, ownership);
+    }
+
+    @Override
+    public void onLost(Runnable action) {
+        lock.update(state -> state.listen(ownership, this, action));
+    }
+
+    @Override
+    public void extend(Duration atMost) throws InterruptedException {
+        extend(new LeaseExtension(lock, ownership.request(), null, atMost));
+    }
+
+    @Override
+    public void extend(Duration atLeast, Duration atMost) throws InterruptedException {
+        extend(new LeaseExtension(lock, ownership.request(), Objects.requireNonNull(atLeast, "atLeast"), atMost));
+    }
+
+    private void extend(LeaseExtension extension) throws InterruptedException {
+        check();
+        extension.run(this);
+    }
+
+    @Override
+    public void close() {
+        // If another shutdown hook closes this hold, the process may end as soon as this method returns.
+        if (closeAtOnce() && lock.id().lease() != null && lock.isExiting()) {
+            ExitHook.await(released());
+        }
+    }
+
+    /** Closes this hold without ever blocking. Returns false if it was already closed. */
+    boolean closeAtOnce() {
+        boolean first = closed.compareAndSet(false, true);
+        if (first) {
+            lock.update(state -> state.close(ownership, this));
+        }
+        return first;
+    }
+
+    @Override
+    public void closeAndWait(Duration wait) throws InterruptedException {
+        closeAtOnce();
+        LockArguments.checkWait(wait);
+        String outcome;
+        try {
+            if (released().get(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+            outcome = ". The lock has expired there by now";
+        } catch (ExecutionException | TimeoutException e) {
+            outcome = " within " + wait + ". The lock may stay taken until the store answers, or until it expires";
+        }
+        throw new LockUnreachableException(
+                name(),
+                "the store did not acknowledge the release" + outcome,
+                lock.<Optional<Throwable>>compute(state -> Optional.ofNullable(
+                                ownership.request().failures().last()))
+                        .orElse(null));
+    }
+
+    /** Completes with false if the client has given up the release of this closed hold, and otherwise with true. */
+    private CompletableFuture<Boolean> released() {
+        return lock.compute(state -> {
+            if (!ownership.endsInStore()) {
+                return CompletableFuture.completedFuture(true);
+            }
+            ownership.request().release(); // a lost lock would wait for the onLost actions, which may be the caller
+            return ownership.request().ended();
+        });
+    }
+
+    boolean isClosed() {
+        return closed.get();
+    }
+
+    private void requireOpen() {
+        if (isClosed()) {
+            throw new IllegalStateException("Hold of lock '" + name() + "' is closed");
+        }
+    }
+
+    private LockLostException lostBecause(String reason) {
+        return new LockLostException(name(), "lost with token " + token() + ": " + reason, null);
+    }
+
+    @Override
+    public String toString() {
+        return "Hold[" + name() + ", token " + token() + (isHeld() ? "]" : ", not held]");
+    }
+}

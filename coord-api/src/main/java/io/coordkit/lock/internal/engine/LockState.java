@@ -1,0 +1,384 @@
+package io.coordkit.lock.internal.engine;
+
+import io.coordkit.internal.LogText;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.internal.engine.PendingRelease.Busy;
+import io.coordkit.lock.spi.Answer;
+import io.coordkit.lock.spi.Candidacy;
+import io.coordkit.lock.spi.Renewal;
+import io.coordkit.observe.CoordEvent.LockReleased;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of one lock in one client. The state consists of the callers that wait for the lock, the
+ * {@link LockRequest} that represents them in the store, and the current {@link LockOwnership}. Each method is a
+ * transition. It changes only this state. The calls to the store, answers to callers and timers that it makes necessary
+ * go into the {@link EffectQueue}.
+ *
+ * <h2>Transitions</h2>
+ *
+ * While callers wait, there is a request in the store. When the store grants the lock, the first caller gets it. When
+ * this caller has closed all its holds, the next caller in this client gets the lock, with a new token and without a
+ * call to the store. {@link LockOptions#handOvers} limits these hand-overs. If no hand-over is allowed, the lock is
+ * released in the store. The next request is sent when the store has acknowledged this release. If the lock is lost,
+ * the next request is sent at once, and the release of the lost lock does not affect it.
+ *
+ * <p>If the backend keeps the order of calls, the next request follows the release at once; see {@link PendingRelease}.
+ *
+ * <p>The {@link LockDriver} synchronizes all access.
+ */
+final class LockState {
+    static final String CLIENT_CLOSED = "the lock client was closed";
+
+    /** Shortly before a caller's wait ends, the store is asked again if the last request is older than this. */
+    static final Duration RECENT = Duration.ofSeconds(1);
+
+    private final LockId id;
+    private final LockOptions options;
+    private final LockTiming timing;
+    private final Function<LockRequest, Candidacy> store;
+    private final EffectQueue effects;
+    private final WaiterQueue waiters;
+
+    private final PendingRelease lastRelease;
+
+    private @Nullable LockRequest request;
+    private @Nullable LockOwnership ownership;
+    private boolean delayed;
+    private boolean closing;
+    private boolean retired;
+
+    /**
+     * @param ordered whether the backend carries out the calls of a client in the order in which they are made
+     * @param store creates the {@link Candidacy} that represents a request in the backend
+     */
+    LockState(
+            LockId id,
+            LockOptions options,
+            LockTiming timing,
+            EffectQueue effects,
+            boolean ordered,
+            Function<LockRequest, Candidacy> store) {
+        this.id = id;
+        this.options = options;
+        this.timing = timing;
+        this.effects = effects;
+        this.lastRelease = new PendingRelease(ordered);
+        this.store = store;
+        this.waiters = new WaiterQueue(id.name(), timing, effects);
+    }
+
+    /** Returns the request that got the lock, or null if this client does not hold the lock. */
+    @Nullable
+    LockRequest owned() {
+        return ownership == null ? null : ownership.request();
+    }
+
+    /**
+     * Adds a caller that waits for the lock. Returns false if this object is retired. The client must then create a new
+     * one.
+     */
+    boolean join(Waiter waiter) {
+        if (retired) {
+            return false;
+        }
+        if (closing) {
+            waiters.refuseClosed(waiter);
+        } else if (!waiter.waits() && isBusy()) {
+            waiters.refuse(waiter, "busy");
+        } else {
+            waiters.add(waiter);
+            advance();
+        }
+        return true;
+    }
+
+    private boolean isBusy() {
+        return ownership != null
+                || (!waiters.isEmpty() && request != null && request.isBusy() && lastRelease.busy() == Busy.CERTAIN);
+    }
+
+    /** Holds back the first request to the store while {@code now} is true, and sends it when {@code now} is false. */
+    void delay(boolean now) {
+        delayed = now;
+        advance();
+    }
+
+    /**
+     * Ends the wait of a caller that has waited for its maximum time. Has no effect if the caller already has its
+     * answer.
+     */
+    void timeOut(Waiter waiter) {
+        if (!waiters.remove(waiter)) {
+            return;
+        }
+        LockRequest current = request;
+        String failure = current == null ? null : current.describeFailure();
+        if (current == null || failure == null) {
+            waiters.refuse(waiter, "busy");
+        } else {
+            waiters.fail(waiter, failure, current.failures().last());
+        }
+        advance();
+    }
+
+    /**
+     * Asks the store again unless the last request is recent. This is called shortly before a caller's wait ends, so
+     * that the caller learns whether the lock is busy or the store does not answer.
+     */
+    void refresh() {
+        LockRequest current = request;
+        if (current != null && current.isWaiting() && current.sinceSent().compareTo(RECENT) >= 0) {
+            send(current);
+        }
+    }
+
+    /**
+     * Removes a caller that was interrupted or has cancelled its wait. If it has got the lock in the meantime, the lock
+     * is released.
+     */
+    void withdraw(Waiter waiter, String reason) {
+        if (waiters.remove(waiter)) {
+            waiters.refuse(waiter, reason);
+            advance();
+        } else {
+            effects.add(to -> waiter.giveBack());
+        }
+    }
+
+    private void send(LockRequest sent) {
+        lastRelease.nextRequestSent();
+        sent.send(waiters.isWithoutWait());
+    }
+
+    /**
+     * Repeats the request, because the store has reported that it may succeed now, or because the time for a retry has
+     * come.
+     */
+    void woken(LockRequest woken) {
+        if (woken.woken()) {
+            send(woken);
+        }
+    }
+
+    /** Notes that the coming answer "busy" has another client as its reason. */
+    void behindOthers() {
+        lastRelease.behindOthers();
+    }
+
+    /** Handles the store's answer to a request, or the failure of the request. */
+    void answered(LockRequest asked, @Nullable Answer answer, @Nullable Throwable error) {
+        if (answer instanceof Answer.Granted granted) {
+            if (asked.accept(granted)) {
+                deliver(asked, false);
+            } else {
+                requestFailed(asked, asked.tooLate(granted));
+            }
+        } else if (answer instanceof Answer.Pending pending) {
+            busy(asked, pending.retryAfter());
+        } else {
+            requestFailed(asked, error);
+        }
+    }
+
+    private void busy(LockRequest asked, Duration retryAfter) {
+        asked.failures().clear();
+        Busy busy = lastRelease.busy();
+        if (busy == Busy.CERTAIN) {
+            waiters.refuseThoseWithoutWait();
+        }
+        boolean repeat = busy == Busy.OUTDATED || (asked.mustRepeat() && !waiters.isWithoutWait());
+        if (repeat && !waiters.isEmpty()) {
+            send(asked);
+        } else {
+            asked.await(retryAfter, !waiters.isEmpty());
+        }
+    }
+
+    private void requestFailed(LockRequest failed, @Nullable Throwable error) {
+        failed.callFailed("request", error);
+        waiters.callFailed(
+                String.valueOf(failed.failures().describe()), failed.failures().last());
+        failed.await(timing.retryAfter(failed.failures().count()), !waiters.isEmpty());
+    }
+
+    private void deliver(LockRequest held, boolean handedOver) {
+        Waiter next = waiters.poll();
+        if (next == null) {
+            held.release();
+            return;
+        }
+        held.deliverTo(next);
+        if (id.lease() != null) {
+            held.endAtDeadline();
+        }
+        LockOwnership given = new LockOwnership(held, timing.now());
+        ownership = given;
+        effects.add(to -> to.acquired(next, given, handedOver));
+        waiters.refuseThoseWithoutWait();
+    }
+
+    /** Registers an action that runs when the lock is lost. If it is already lost, the action runs at once. */
+    void listen(LockOwnership given, LockHold hold, Runnable action) {
+        if (!hold.isClosed() && !given.listen(hold, action)) {
+            effects.add(to -> to.runListener(action));
+        }
+    }
+
+    /**
+     * Handles the closing of a hold. If it was the last one, the lock is handed over to the next caller or released.
+     */
+    void close(LockOwnership closed, LockHold hold) {
+        if (!closed.leave(hold) || ownership != closed) {
+            return;
+        }
+        ownership = null;
+        effects.add(to -> to.observe(new LockReleased(id.name(), closed.token(), timing.since(closed.since()))));
+        LockRequest held = closed.request();
+        if (!waiters.isEmpty() && held.handOver(options.handOvers())) {
+            closed.handedOver();
+            deliver(held, true);
+        } else {
+            held.release();
+            if (lastRelease.begin(held)) {
+                requestAgain(held.failures().last() == null);
+            }
+        }
+    }
+
+    /** Returns whether the lock must be renewed now. If so, the renewal counts as sent at {@code now}. */
+    boolean startRenewal(LockRequest held, long now, Duration interval) {
+        return held == owned() && held.expiry().startRenewal(now, interval);
+    }
+
+    /** Handles the store's answer to a renewal, or the failure of the renewal. */
+    void renewed(LockRequest held, long sentAt, @Nullable Renewal renewal, @Nullable Throwable error) {
+        if (held != owned()) {
+            return;
+        }
+        if (renewal instanceof Renewal.Extended extended) {
+            if (!loseIfExpired()) { // after the deadline, another client may have had the lock
+                held.failures().clear();
+                held.expiry().renewed(sentAt, extended.validFor());
+            }
+        } else if (renewal instanceof Renewal.Gone gone) {
+            lose(gone.reason());
+        } else {
+            held.expiry().renewalFailed(sentAt);
+            held.callFailed("renew", error);
+        }
+    }
+
+    /** Marks the lock as lost if its deadline has passed. Returns whether it has passed. */
+    boolean loseIfExpired() {
+        if (ownership == null || !ownership.request().remaining().isZero()) {
+            return false;
+        }
+        lose(id.lease() == null ? notRenewed(ownership.request().failures()) : "its lease is over");
+        return true;
+    }
+
+    private String notRenewed(StoreFailures failures) {
+        return "no renewal succeeded within the TTL of " + options.ttl()
+                + (failures.last() == null ? "" : "; " + failures.describe());
+    }
+
+    /** Returns whether this request has the lock, and its deadline has not passed. */
+    boolean stillHolds(LockRequest held) {
+        return held == owned() && !loseIfExpired();
+    }
+
+    /** Ends the ownership of the lock, and tells its holder. */
+    void lose(String reason) {
+        if (id.lease() == null) { // a lease has no next request, and its release must not be forgotten
+            request = null;
+        }
+        endOwnership(reason);
+        advance();
+    }
+
+    private void endOwnership(String reason) {
+        LockOwnership lost = ownership;
+        if (lost != null) {
+            ownership = null;
+            lost.request().lost();
+            List<Runnable> listeners = lost.lose(reason);
+            effects.add(to -> to.lost(lost, listeners, reason));
+        }
+    }
+
+    /** Handles the store's answer to a release, or the failure of the release. */
+    void releaseAnswered(LockRequest released, @Nullable Throwable error) {
+        if (!released.endRelease(error) && error != null) {
+            waiters.callFailed("the store has not acknowledged the last release: " + LogText.brief(error), error);
+        } else if (request == released) {
+            requestAgain(error == null);
+        } else if (lastRelease.request() == released) {
+            lastRelease.acknowledged();
+            LockRequest next = request;
+            if (next != null && next.isBusy() && lastRelease.busy() == Busy.OUTDATED && !waiters.isEmpty()) {
+                send(next);
+            } else {
+                advance();
+            }
+        }
+    }
+
+    /** Returns the requests that are being released, or that will be released when the store has answered them. */
+    List<LockRequest> releases() {
+        LockRequest current = request;
+        boolean ends = current != null && (current.isReleasing() || (current.isRequesting() && waiters.isEmpty()));
+        return Stream.concat(Stream.ofNullable(lastRelease.request()), Stream.ofNullable(ends ? current : null))
+                .toList();
+    }
+
+    /**
+     * Sends the next request after a release, if callers wait for the lock.
+     *
+     * @param answering whether the store answers this client. If a wait ends soon after, before the answer to the new
+     *     request, the lock then counts as busy, not as unreachable
+     */
+    private void requestAgain(boolean answering) {
+        request = null;
+        advance();
+        LockRequest next = request;
+        if (next != null && answering) {
+            next.failures().clear();
+        }
+    }
+
+    private void advance() {
+        LockRequest current = request;
+        if (current != null) {
+            if (current.isWaiting() && waiters.isEmpty()) {
+                current.release();
+            }
+        } else if (!waiters.isEmpty()) {
+            if (!delayed) {
+                LockRequest next = new LockRequest(timing, effects, store, id.firstHandOver());
+                request = next;
+                send(next);
+            }
+        } else if (!retired && lastRelease.request() == null && (!delayed || closing)) {
+            retired = true;
+            effects.add(LockEffects::retired);
+        }
+    }
+
+    /** Ends all waits with an error, because the client closes. Later callers get the same error. */
+    void endWaits() {
+        waiters.close();
+        closing = true;
+    }
+
+    /** Ends all waits, tells the holder that the lock is lost, and releases the lock, because the client closes. */
+    void shutDown() {
+        endWaits();
+        endOwnership(CLIENT_CLOSED);
+        advance();
+    }
+}

@@ -1,0 +1,316 @@
+package io.coordkit.txn.twophase.internal.database;
+
+import io.coordkit.BackendUnreachableException;
+import io.coordkit.ConfigurationException;
+import io.coordkit.internal.Threads;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.xa.ControlConnections;
+import io.coordkit.jdbc.internal.xa.XaConnector;
+import io.coordkit.jdbc.internal.xa.XaPool;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.twophase.XaDatabase;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A database that one coordinator or participant uses. Begins branches there, prepares them, and commits or rolls them
+ * back. Also completes branches that other processes began, and branches whose connection is lost. Thread-safe.
+ */
+public final class OpenDatabase implements BranchEndpoint {
+    private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
+    private static final int QUEUE = 100_000;
+    private static final Duration BEYOND_ALL_LIMITS = Duration.ofDays(1);
+
+    /** With a strict isolation level, even single statements may fail because of others. */
+    private static final SqlRetryPolicy AFTER_CONFLICT =
+            SqlRetryPolicy.afterFailures(Duration.ofSeconds(2), SqlFailureKind.CONFLICT::equals);
+
+    private final String name;
+    private final DatabaseRegistration registration;
+    private final ControlConnections connections;
+    private final AbandonedSessions abandoned;
+    private final OpenBranches open;
+    private final PreparedBranches prepared;
+    private final BranchPreparation preparation;
+    private final BranchCompletion completion;
+    private final ThreadPoolExecutor workers;
+
+    private OpenDatabase(XaDatabase database, String user, Optional<String> schema) {
+        this.name = database.name();
+        XaConnector connector = new XaConnector(name, database.source(), database.answerTimeout());
+        this.registration = new DatabaseRegistration(database, user, schema, connector);
+        this.connections = new ControlConnections(connector);
+        this.abandoned = new AbandonedSessions(name, connections);
+        XaPool<PooledXa> pool = new XaPool<>(
+                connector,
+                session -> registration.server().open(session),
+                database.maxConnections(),
+                database.patience());
+        this.open = new OpenBranches(name, registration, pool, abandoned);
+        this.prepared = new PreparedBranches(name, registration, connections);
+        this.preparation = new BranchPreparation(name, open, prepared);
+        this.completion = new BranchCompletion(name, registration, open, prepared);
+        this.workers = Threads.ofOpener().pool("coordkit-xa-" + name, database.maxConnections(), QUEUE);
+    }
+
+    /** Opens a database whose tables are where its connections find them. */
+    public static OpenDatabase open(XaDatabase database, String user) {
+        return open(database, user, Optional.empty());
+    }
+
+    /**
+     * Opens a database.
+     *
+     * @param user the group that uses the same name for the database: all coordinators on one transaction log, or all
+     *     participants
+     * @param schema the setting for the schema of Coordkit's tables
+     * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
+     * @throws BackendUnreachableException if the database does not answer
+     */
+    public static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema);
+        try {
+            opened.register();
+            return opened;
+        } catch (RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens a database, even if it does not answer yet. Transactions that use it fail until a later call of
+     * {@link #register} succeeds.
+     *
+     * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
+     */
+    public static OpenDatabase openWhenAvailable(XaDatabase database, String user, Optional<String> schema) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema);
+        try {
+            opened.register();
+        } catch (BackendUnreachableException e) {
+            log.warn(
+                    "{}. The coordinator starts without it: until the database answers, transactions that use it fail,"
+                            + " and its prepared branches keep their locks",
+                    e.getMessage(),
+                    e);
+        } catch (RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+        return opened;
+    }
+
+    /** Registers the database, unless it is already registered. See {@link DatabaseRegistration#complete}. */
+    public void register() {
+        registration.complete();
+    }
+
+    public boolean isRegistered() {
+        return registration.isComplete();
+    }
+
+    /** Removes the registered name after a failed start. See {@link DatabaseRegistration#withdraw}. */
+    public void withdrawName() {
+        registration.withdraw(connections);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /**
+     * Returns the XA support for this kind of server.
+     *
+     * @throws TxnException if the database is not registered yet
+     */
+    public XaServer server() {
+        return registration.server();
+    }
+
+    /** The names that are stored in this database. */
+    public ResourceName names() {
+        return registration.names();
+    }
+
+    /** Whether the plain queries of a branch lock rows. See {@link DatabaseRegistration#isSerializable}. */
+    public boolean isSerializable() {
+        return registration.isSerializable();
+    }
+
+    /** Returns one of Coordkit's tables. Creates it if it does not exist, and checks it. */
+    public QualifiedTable table(String table) throws SQLException {
+        return ask(sql -> registration.table(sql, table));
+    }
+
+    /** Call this before the answer that an earlier write has succeeded. See {@link PreparedBranches#awaitReplicated}. */
+    public void awaitReplicated() {
+        prepared.awaitReplicated();
+    }
+
+    /** Whether the branch belongs to this coordinator or participant. See {@link DatabaseRegistration#isOurs}. */
+    public boolean isOurs(BranchXid xid) {
+        return registration.isOurs(xid);
+    }
+
+    /**
+     * Begins a branch.
+     *
+     * @param readOnly whether the branch only reads; it then ends with its vote
+     * @param timeLeft the rest of the transaction's timeout; zero once it is over
+     * @throws TxnException if no connection is free, or the database does not begin the branch in time
+     */
+    public XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
+        return open.begin(naming, readOnly, timeLeft);
+    }
+
+    /** Begins a branch on a thread that no caller depends on. Only the limits of this database apply. */
+    public XaBranch begin(BranchXid.Naming naming, boolean readOnly) {
+        return begin(naming, readOnly, () -> BEYOND_ALL_LIMITS);
+    }
+
+    /** Rolls back a branch that is not prepared. See {@link OpenBranches#forget}. */
+    public void forget(XaBranch branch) {
+        open.forget(branch);
+    }
+
+    /** Commits the only branch of a transaction. See {@link OpenBranches#commitOnePhase}. */
+    public void commitOnePhase(XaBranch branch) throws XAException {
+        open.commitOnePhase(branch);
+    }
+
+    /** Rolls back a branch whose work is still running. See {@link OpenBranches#abort}. */
+    public void abort(XaBranch branch) {
+        open.abort(branch, workers);
+    }
+
+    /** Closes the connection of a branch. See {@link OpenBranches#discard}. */
+    public void discard(XaBranch branch) {
+        open.discard(branch);
+    }
+
+    /**
+     * Closes this process's connection for a branch that another process has committed or rolled back. Does nothing if
+     * there is no such connection, or if an XA call is running on it.
+     */
+    public void discard(BranchXid xid) {
+        XaBranch branch = open.find(xid);
+        if (branch != null && !branch.isBusy()) {
+            open.discard(branch);
+        }
+    }
+
+    /** Whether this process has the branch's connection. */
+    public boolean holds(BranchXid xid) {
+        return open.find(xid) != null;
+    }
+
+    /** The branches whose connections this process has. */
+    public Collection<XaBranch> held() {
+        return open.all();
+    }
+
+    /** The prepared branches whose connections this process has. */
+    public Set<BranchXid> heldPrepared() {
+        return open.prepared();
+    }
+
+    @Override
+    public CompletionStage<BranchReply> call(BranchCall call) {
+        return work(() -> {
+            BranchXid xid = BranchXid.of(call.gid(), call.payload());
+            return switch (call.operation()) {
+                case TRY -> prepare(xid);
+                case CONFIRM -> end(xid, true);
+                case CANCEL -> end(xid, false);
+                case CAN_COMMIT, PRE_COMMIT ->
+                    throw new IllegalArgumentException(call + " is not supported by" + " databases");
+            };
+        });
+    }
+
+    /** Calls only pass work on to the threads for this database. */
+    @Override
+    public boolean mayBlock() {
+        return false;
+    }
+
+    /** Runs a task on one of the threads for this database. There are as many threads as connections. */
+    public <T> CompletionStage<T> work(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, workers);
+    }
+
+    /** Prepares a branch. See {@link BranchPreparation#prepare}. */
+    public BranchReply prepare(BranchXid xid) {
+        return preparation.prepare(xid);
+    }
+
+    /** Commits or rolls back a branch. See {@link BranchCompletion#end(BranchXid, boolean)}. */
+    public BranchReply end(BranchXid xid, boolean commit) {
+        return completion.end(xid, commit);
+    }
+
+    /** Commits or rolls back a branch. See {@link BranchCompletion#end(BranchXid, boolean, Supplier)}. */
+    public BranchReply end(BranchXid xid, boolean commit, Supplier<BranchReply> ifUnknown) {
+        return completion.end(xid, commit, ifUnknown);
+    }
+
+    /** Commits or rolls back a branch in doubt. See {@link BranchCompletion#endInDoubt}. */
+    public void endInDoubt(BranchXid xid, boolean commit) {
+        completion.endInDoubt(xid, commit);
+    }
+
+    /** Lists the server's prepared branches. See {@link PreparedBranches#list}. */
+    public List<BranchXid> inDoubt() {
+        return prepared.list();
+    }
+
+    /**
+     * Finds the XA id of a participant's branch; empty if the branch is not prepared. Asks the database only if this
+     * process does not have the prepared branch.
+     */
+    public Optional<BranchXid> findPrepared(BranchName branch) {
+        return Stream.concat(open.prepared().stream(), Stream.of(0).flatMap(any -> inDoubt().stream()))
+                .filter(xid -> isOurs(xid) && BranchName.of(xid).equals(branch))
+                .findFirst();
+    }
+
+    /** A query on one connection of the database. */
+    @FunctionalInterface
+    public interface Question<T> {
+        T ask(Statements sql) throws SQLException;
+    }
+
+    /** Runs a query on a connection that has no branch. Repeats it after a conflict with another transaction. */
+    public <T> T ask(Question<T> question) throws SQLException {
+        registration.requireComplete();
+        return connections.run(free -> AFTER_CONFLICT.run(attempt -> question.ask(free)));
+    }
+
+    /** Closes the connections, see {@link OpenBranches#close}. Prepared branches stay prepared. */
+    @Override
+    public void close() {
+        open.close();
+        connections.close();
+        abandoned.close();
+        workers.shutdown();
+    }
+}

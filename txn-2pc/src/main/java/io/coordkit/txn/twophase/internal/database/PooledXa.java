@@ -1,0 +1,33 @@
+package io.coordkit.txn.twophase.internal.database;
+
+import io.coordkit.jdbc.internal.xa.XaPool;
+import io.coordkit.jdbc.internal.xa.XaSession;
+import java.sql.Connection;
+import javax.transaction.xa.XAResource;
+
+/**
+ * A database connection on which XA branches run, one after the other.
+ *
+ * @param xa the session's XA resource, or a wrapper that corrects its driver
+ * @param forBody the session's connection, or such a wrapper
+ * @param number the number of the connection, by which {@link XaServer#endHolder} finds it; after a restart, the server
+ *     may give the same number to another connection
+ * @param token a random text that no other connection has, for {@link XaServer#endConnection}; empty if the server
+ *     needs none
+ * @param ownRole the statement that restores the role with which the connection was opened, see {@link
+ *     XaServer#restoreRole}; empty if the server needs none
+ */
+record PooledXa(
+        XaServer server,
+        XaSession session,
+        XAResource xa,
+        Connection forBody,
+        long number,
+        String token,
+        String ownRole)
+        implements XaPool.Member {
+    @Override
+    public boolean startShowsLoss() {
+        return server.startShowsLoss();
+    }
+}

@@ -1,0 +1,197 @@
+package io.coordkit.txn.twophase.internal.database;
+
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.xa.XaSession;
+import io.coordkit.sql.DatabaseKind;
+import io.coordkit.txn.twophase.XaDatabase;
+import io.coordkit.txn.twophase.internal.XaSuitability;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles XA on PostgreSQL. A prepared branch belongs to no connection. Any connection of the same account to the same
+ * database can commit it or roll it back, also after a crash of the server.
+ *
+ * <p>Settings are changed only for one transaction. With some connection pools for PostgreSQL, such as PgBouncer, a
+ * session may serve another application afterwards.
+ */
+final class PostgresXa implements XaServer {
+    private static final Logger log = LoggerFactory.getLogger(PostgresXa.class);
+    private static final SessionChanges SESSION_CHANGES = new SessionChanges(
+            DatabaseKind.POSTGRESQL,
+            Pattern.compile(
+                    "^(SET(?! (LOCAL|TRANSACTION|CONSTRAINTS) )|RESET|DISCARD|PREPARE|LISTEN|CREATE (\\w+ )?TEMP(ORARY)?)\\b"
+                            + "|\\bSET_CONFIG ?\\((.*, ?FALSE ?\\)|(?!.*, ?TRUE ?\\)))"),
+            "SET_CONFIG");
+
+    /**
+     * Returns the statement that restores the session's present user and role. That statement also keeps a body from
+     * switching off the durability of its commit.
+     */
+    private static final String OWN_ROLE = "SELECT format('SELECT set_config(''session_authorization'', %L, FALSE),"
+            + " set_config(''role'', %L, FALSE), CASE current_setting(''synchronous_commit'') WHEN ''off'' THEN"
+            + " set_config(''synchronous_commit'', %L, TRUE) END', session_user, current_setting('role'),"
+            + " current_setting('synchronous_commit'))";
+
+    private static final StatementSetting CHECK_CONSTRAINTS = new StatementSetting("SET CONSTRAINTS ALL IMMEDIATE", "");
+
+    private final String limits;
+
+    private PostgresXa(String limits) {
+        this.limits = limits;
+    }
+
+    static PostgresXa of(Statements sql, XaDatabase database) {
+        String limits = "SET LOCAL idle_in_transaction_session_timeout = "
+                + database.idleTimeout().toMillis();
+        return new PostgresXa(
+                noticesClosedConnections(sql)
+                        ? limits + "; SET LOCAL client_connection_check_interval = 1000"
+                        : limits);
+    }
+
+    /**
+     * Whether the server can end a statement whose connection is closed. PostgreSQL 13 and servers on Windows cannot,
+     * and keep the statement's locks until it has ended.
+     */
+    private static boolean noticesClosedConnections(Statements sql) {
+        try {
+            sql.execute("SELECT set_config('client_connection_check_interval', '1000', TRUE)");
+            return true;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void check(Statements sql, String resource) throws SQLException {
+        int prepared = XaSuitability.requireOfPostgreSql(sql, resource);
+        log.info("Database '{}' allows {} prepared transactions at the same time", resource, prepared);
+    }
+
+    @Override
+    public Optional<String> schemaName(Statements sql) throws SQLException {
+        return sql.first(
+                row -> String.valueOf(row.getString(1)), "SELECT current_database() || '.' || current_schema()");
+    }
+
+    @Override
+    public String randomOrder() {
+        return "RANDOM()";
+    }
+
+    @Override
+    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
+        return new PostgresXaGuard(database, table, hasQualifier);
+    }
+
+    /** True, because {@link #start} sends the branch's limits. */
+    @Override
+    public boolean startShowsLoss() {
+        return true;
+    }
+
+    @Override
+    public PooledXa open(XaSession session) throws SQLException {
+        String ownRole = session.one(row -> row.getString(1), OWN_ROLE);
+        Connection forBody = PostgresXaSession.around(session.connection());
+        return new PooledXa(this, session, new PostgresXaResource(session), forBody, 0, "", ownRole);
+    }
+
+    /** False, because the server itself notices a closed connection. */
+    @Override
+    public boolean runsOnAfterClose() {
+        return false;
+    }
+
+    @Override
+    public boolean endConnection(Statements sql, PooledXa other) {
+        return false;
+    }
+
+    @Override
+    public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
+        connection.forBody().setAutoCommit(false); // otherwise the driver refuses large objects
+        connection.xa().start(xid, XAResource.TMNOFLAGS);
+        // The driver's setReadOnly would leave the branch prepared, although its vote says that it has ended.
+        connection.session().execute(readOnly ? limits + "; SET TRANSACTION READ ONLY" : limits);
+    }
+
+    @Override
+    public boolean changesSession(String sql) {
+        return SESSION_CHANGES.areIn(sql);
+    }
+
+    /**
+     * Also restores the role, in the same round trip. Always does so, because a function may have changed the role. A
+     * branch belongs to the role that prepares it, and the account could not end a branch of another role.
+     */
+    @Override
+    public void requireCommittable(PooledXa connection) throws SQLException {
+        // The check comes first, because it runs deferred triggers, which need the body's role.
+        // As a prepared statement, the query is not planned again for each branch.
+        Statements sql = connection.session();
+        sql.sendingFirst(CHECK_CONSTRAINTS, () -> sql.list(row -> true, connection.ownRole()));
+    }
+
+    /** {@link #requireCommittable} has restored the role. */
+    @Override
+    public void restoreRole(PooledXa connection, boolean sessionChanged) {}
+
+    @Override
+    public void reset(Statements sql, boolean readOnly) throws SQLException {
+        sql.connection().setAutoCommit(true);
+    }
+
+    /** Does not ask the driver, which leaves out the branches of other accounts. */
+    @Override
+    public List<BranchXid> inDoubt(XaSession session) throws SQLException {
+        return List.copyOf(PostgresPrepared.accounts(session).keySet());
+    }
+
+    @Override
+    public boolean end(XaSession session, BranchXid xid, boolean commit) throws XAException, SQLException {
+        try {
+            return XaServer.endBy(new PostgresXaResource(session), xid, commit);
+        } catch (XAException e) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
+                throw new SQLException(
+                        "the branch is still prepared, and belongs to the account '"
+                                + PostgresPrepared.accounts(session).get(xid)
+                                + "'. Only that account or a superuser can end it. Start a process with that account",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean hasChanged(Statements sql) {
+        return false;
+    }
+
+    @Override
+    public boolean hadNothingToCommit(XAException answer) {
+        return false;
+    }
+
+    @Override
+    public boolean endHolder(Statements sql, BranchXid xid) {
+        return false;
+    }
+
+    @Override
+    public boolean preparedOutlivesConnection() {
+        return true;
+    }
+}
