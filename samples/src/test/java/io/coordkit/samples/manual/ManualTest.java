@@ -62,11 +62,18 @@ class ManualTest {
     void earlierReleases_areOnlyOnThePageOnUpgrades() throws IOException {
         List<Path> naming = new ArrayList<>();
         for (Path page : pages()) {
-            if (!matches("(?i)\\b(first|second|third|earlier|older)\\s+releases?\\b", page).isEmpty()) {
+            if (!matches("(?i)\\b(first|second|third|earlier|older)\\s+releases?\\b", page)
+                    .isEmpty()) {
                 naming.add(page);
             }
         }
         assertThat(naming).containsExactly(DOCS.resolve("production/upgrades.md"));
+    }
+
+    @Test
+    void theMapForContributors_leadsIntoEveryModule() throws IOException {
+        assertThat(matches("\\]\\(([^)]+?)/(?:src/|pom\\.xml)", Path.of("../CONTRIBUTING.md")))
+                .containsAll(matches("<module>(.+?)</module>", Path.of("../pom.xml")));
     }
 
     /** Returns the Java blocks of a page, in order. */
