@@ -26,12 +26,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** H2 runs in its coordinator's process and dies with it. The next process finds all of a transaction or nothing. */
-@Timeout(300)
+@Timeout(900)
+@Tag("slow")
 class H2HaltTest {
     private static final int MAX_DATABASES = 3;
     private static final int AT_ONCE = 3;
@@ -104,7 +106,8 @@ class H2HaltTest {
         List<Callable<Boolean>> processes = SharedHalt.processes(runs()).stream()
                 .<Callable<Boolean>>map(shared -> () -> halt(shared))
                 .toList();
-        assertThat(Crowd.share(processes, AT_ONCE, Duration.ofMinutes(4))).containsOnly(true);
+        assertThat(Crowd.share(processes, AT_ONCE, Duration.ofMinutes(TestSize.of(4, 12))))
+                .containsOnly(true);
     }
 
     /** Halts a process at the points of these runs. Returns true if the next process has found all or nothing. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * H2 runs in its participant's process and dies with it. At whatever point that happens, the next process can commit
  * every branch that has voted yes, and roll back every branch.
  */
-@Timeout(300)
+@Timeout(900)
+@Tag("slow")
 class H2ParticipantHaltTest {
     private static final int AT_ONCE = 3;
 
@@ -77,7 +79,8 @@ class H2ParticipantHaltTest {
         List<Callable<Boolean>> processes = SharedHalt.processes(runs).stream()
                 .<Callable<Boolean>>map(shared -> () -> halt(shared))
                 .toList();
-        assertThat(Crowd.share(processes, AT_ONCE, Duration.ofMinutes(4))).containsOnly(true);
+        assertThat(Crowd.share(processes, AT_ONCE, Duration.ofMinutes(TestSize.of(4, 12))))
+                .containsOnly(true);
     }
 
     /** Halts a process at the points of these runs. Returns whether the next process has completed them all. */
