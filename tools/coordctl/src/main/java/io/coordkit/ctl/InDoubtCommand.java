@@ -54,7 +54,8 @@ final class InDoubtCommand implements Subcommand {
             call.message(section.title() + ": none found");
         }
         if (!call.printer().isJson()
-                && branches.stream().anyMatch(branch -> !branch.row().attention().isEmpty())) {
+                && branches.stream()
+                        .anyMatch(branch -> !branch.row().attention().isEmpty())) {
             call.message(Runbook.PREPARED_BRANCH.see());
         }
         return failures.isEmpty() ? ExitCode.DONE : ExitCode.of(failures.get(0));

@@ -2,8 +2,8 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Runbook;
 import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;

@@ -61,7 +61,8 @@ record IdSection(
                 .flatMap(view -> rows.apply(view).stream())
                 .filter(row -> row.key().equals(key))
                 .findFirst()
-                .map(row -> new ItemDetail(row, Map.of(), List.of(), row.attention().isEmpty() ? null : Runbook.IDS));
+                .map(row ->
+                        new ItemDetail(row, Map.of(), List.of(), row.attention().isEmpty() ? null : Runbook.IDS));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.coordkit.ctl.doctor;
 
-import io.coordkit.internal.Runbook;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.ctl.schema.SchemaScripts;
+import io.coordkit.internal.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
