@@ -8,12 +8,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Each example does what its page says. The module coord-postgresql also runs the shop on PostgreSQL. */
 @Isolated("replaces System.out")
+@Tag("slow")
 class ExamplesTest {
 
     @Test

@@ -29,11 +29,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Services that call each other, each opened by {@link Coordkit#on}. Every service has a secret of its own. */
+@Tag("slow")
 class OneObjectServicesTest {
     private static final Saga<String> SHIPMENT = Saga.named("shipment", 1, Codec.text())
             .step(SagaStep.<String, String, String>remote("pack", PACKER, (step, book) -> book));

@@ -202,8 +202,8 @@ class ReleaseIT {
     private static void save(Path project, String language, String file, String text, String replacement)
             throws IOException {
         String page = language.equals("java") ? "README.md" : "docs/start/install.md";
-        String block = found("(?s)```" + language + "\n(.*?)```", ROOT.resolve(page))
-                .get(0);
+        String block =
+                found("(?s)```" + language + "\n(.*?)```", ROOT.resolve(page)).get(0);
         Files.createDirectories(project.resolve(file).getParent());
         Files.writeString(
                 project.resolve(file),

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeated gids with the third release on either side. Committed branches are always confirmed. */
+@Tag("slow")
 class RepeatsSideBySideTest {
     private record Pair(RepeatingShop files, boolean isShopCurrent, boolean areParticipantsCurrent) {}
 

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The current modules complete the orders in the data folders of killed samples. They run the current sample, or the
  * released one, which is the largest program compiled against the released modules.
  */
+@Tag("slow")
 class SampleTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
     private static final Path INPUT = Path.of("../samples/data").toAbsolutePath();

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * 100 ms. Here they check that such a lease is refused, and then test the same behaviour with a longer one.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ShedLockSuiteTest {
     abstract static class Suite extends AbstractExtensibleLockProviderIntegrationTest {
         private static final Duration SHORT = Duration.ofSeconds(1);

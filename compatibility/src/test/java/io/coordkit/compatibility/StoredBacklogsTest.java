@@ -1,6 +1,7 @@
 package io.coordkit.compatibility;
 
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -8,6 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The current version finishes each {@link Backlog} that a killed process of the third release left behind. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StoredBacklogsTest {
     @ParameterizedTest
     @EnumSource

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The current version completes the transactions that killed processes of each release left behind. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StoredTransactionsTest {
     @ParameterizedTest
     @CsvSource({

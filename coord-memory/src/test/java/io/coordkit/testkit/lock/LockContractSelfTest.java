@@ -18,6 +18,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestInstancePostProcessor;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * For every fault, the rule that it breaks fails, and no unrelated rule fails. Without a fault no rule fails. The tests
  * mostly wait, so they run in parallel.
  */
+@Tag("slow")
 class LockContractSelfTest {
     private static final ReadWriteLock MACHINE = new ReentrantReadWriteLock();
 

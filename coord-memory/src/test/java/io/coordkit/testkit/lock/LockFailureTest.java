@@ -37,9 +37,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The lock client keeps its promises when the backend, the executor or the caller fails. */
+@Tag("slow")
 class LockFailureTest {
     private static final Duration WAIT = ofSeconds(100);
     private static final Duration TIMEOUT = ofSeconds(20);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.testkit.ContractRun;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Each fault makes its own rule of the generator contract fail, and no other rule. Without a fault, all rules pass.
  */
+@Tag("slow")
 class IdContractSelfTest {
     private static IdFault fault = IdFault.NONE;
 

@@ -9,6 +9,7 @@ import io.coordkit.txn.spi.TxnLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestInstancePostProcessor;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each fault makes its own rule of the coordinator contract fail, and no other rule. Without a fault, all rules pass.
  * Most of the time is spent waiting, so the faults are tested at the same time.
  */
+@Tag("slow")
 class CoordinatorContractSelfTest {
     @ParameterizedTest
     @EnumSource(CoordinatorFault.class)

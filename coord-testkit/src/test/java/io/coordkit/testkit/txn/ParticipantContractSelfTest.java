@@ -7,12 +7,14 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Each fault makes its own rule of the participant contract fail, and no other rule. Without a fault, all rules pass.
  */
+@Tag("slow")
 class ParticipantContractSelfTest {
     private static GuardFault fault = GuardFault.NONE;
 

@@ -8,7 +8,9 @@ import io.coordkit.testkit.id.IdGeneratorContract;
 import io.coordkit.testkit.id.MemoryWorkers;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class LeasedSnowflakeContractTest extends IdGeneratorContract {
     // A long window and a long maximum wait, because a busy machine may delay a renewal.
     private static final SnowflakeOptions OPTIONS = SnowflakeOptions.DEFAULTS

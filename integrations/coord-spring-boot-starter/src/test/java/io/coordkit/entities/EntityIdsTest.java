@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -32,6 +33,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Entities of Hibernate and MyBatis-Plus get their ids from the starter. */
 @Isolated("MyBatis-Plus keeps the generator in a static field")
+@Tag("slow")
 class EntityIdsTest {
     /** The pool has 10 connections, and Coordkit keeps one of them. */
     private static final int FREE_CONNECTIONS = 9;

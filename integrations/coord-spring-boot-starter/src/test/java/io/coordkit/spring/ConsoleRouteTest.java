@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
@@ -42,6 +43,7 @@ import org.springframework.security.web.csrf.CsrfTokenRequestHandler;
 import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler;
 
 /** The console behind the application's own security, with the requests that its page sends. */
+@Tag("slow")
 class ConsoleRouteTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String ENABLED = "coordkit.console.enabled=true";

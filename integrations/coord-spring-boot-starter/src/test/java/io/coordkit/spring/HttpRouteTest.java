@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Another coordinator calls the participant of an application, and asks its log, beside Spring Security. */
+@Tag("slow")
 class HttpRouteTest {
     private static final String SECRET = "the-secret-of-this-test";
     private static final String OTHER_SECRET = "the-secret-after-its-change";

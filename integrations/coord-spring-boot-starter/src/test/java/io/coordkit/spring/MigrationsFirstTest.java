@@ -19,6 +19,7 @@ import org.flywaydb.core.api.migration.Context;
 import org.flywaydb.core.api.migration.JavaMigration;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.ClassUtils;
 
 /** Coordkit creates its tables after the application has initialized its database. */
+@Tag("slow")
 class MigrationsFirstTest {
     private final JdbcDataSource database = new JdbcDataSource();
     private final JdbcTemplate sql = new JdbcTemplate(database);

@@ -6,10 +6,12 @@ import io.coordkit.testkit.lock.LockBackendContract;
 import io.coordkit.testkit.lock.OwnStore;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs in memory. The rules about outages use a separate H2 process, which is killed and restarted. */
+@Tag("slow")
 class H2LockContractTest extends LockBackendContract {
     private static final TestDatabase DATABASE =
             new TestDatabase("jdbc:h2:mem:contract;DB_CLOSE_DELAY=-1;WRITE_DELAY=0");

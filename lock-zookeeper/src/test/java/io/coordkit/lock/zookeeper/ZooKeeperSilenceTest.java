@@ -12,11 +12,13 @@ import io.coordkit.testkit.server.ZooKeeperServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Opening and closing a client end early if ZooKeeper accepts connections but does not answer. They do not wait for a
  * session timeout.
  */
+@Tag("slow")
 class ZooKeeperSilenceTest {
     private static final Duration SESSION = Duration.ofMinutes(5);
     private static final LockOptions OPTIONS = LockOptions.DEFAULTS.withTtl(SESSION);

@@ -19,10 +19,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the same table in the many forms in which people and spreadsheets save it. */
+@Tag("slow")
 class FileFormsTest {
     private static final long SEED = 4711;
     private static final Set<String> SKUS = Set.of("A-1", "B,2", "C;3");

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator sees each stuck outside branch of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
+@Tag("slow")
 class StuckBranchesTest extends BranchCases {
     private static final ParticipantType<String, String> TYPE = ParticipantType.of("card", Codec.text(), Codec.text());
 

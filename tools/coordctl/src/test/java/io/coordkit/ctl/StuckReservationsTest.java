@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator sees each stuck reservation of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
+@Tag("slow")
 class StuckReservationsTest extends BranchCases {
     private final Jdbi jdbi = Jdbi.create(pool);
     private volatile boolean isRepaired;

@@ -1,8 +1,10 @@
 package io.coordkit.txn.twophase;
 
 import javax.sql.XADataSource;
+import org.junit.jupiter.api.Tag;
 
 /** On H2 in memory. */
+@Tag("slow")
 class H2XaParticipantTest extends XaParticipantContract {
     @Override
     XADataSource database() {

@@ -27,8 +27,10 @@ import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 
 /** The rules of coordinators also hold for two-phase commit with remote participants. */
+@Tag("slow")
 class TwoPhaseCoordinatorContractTest extends CoordinatorContract {
     private final DataSource database =
             emptyDatabase("two_phase_log_" + UUID.randomUUID().toString().replace('-', '_'));

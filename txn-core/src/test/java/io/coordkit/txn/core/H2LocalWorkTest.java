@@ -10,7 +10,9 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class H2LocalWorkTest extends LocalWorkContract {
     private final JdbcDataSource dataSource = new JdbcDataSource();
 

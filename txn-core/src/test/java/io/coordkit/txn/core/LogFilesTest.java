@@ -27,10 +27,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which damage to its files a log survives, and which it reports. */
+@Tag("slow")
 class LogFilesTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 

@@ -14,7 +14,9 @@ import org.h2.jdbcx.JdbcConnectionPool;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class H2OverGrpcContractTest extends ParticipantContract {
     private static JdbcConnectionPool pool;
 

@@ -26,9 +26,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A connection is lost without notice. Only the missing answers show it. */
+@Tag("slow")
 class LostConnectionTest {
     private static final TxnOrigin ORIGIN =
             new TxnOrigin("orders", "order/7", 3, Instant.ofEpochMilli(1_800_000_000_000L));

@@ -38,6 +38,7 @@ import org.jdbi.v3.core.JdbiException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Timeout;
  * under three-phase commit.
  */
 @Timeout(300)
+@Tag("slow")
 class PartitionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration ALONE = Duration.ofSeconds(2);

@@ -33,8 +33,10 @@ import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TccOverGrpcTest {
     private final JdbcConnectionPool logDatabase = StockServer.database();
     private final StockServer near = new StockServer(10);

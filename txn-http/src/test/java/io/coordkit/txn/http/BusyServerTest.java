@@ -27,10 +27,12 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with calls that hang, with slow calls, and with many connections. */
+@Tag("slow")
 class BusyServerTest {
     private static final BranchEndpoint QUICK = call -> CompletableFuture.completedStage(Calls.DONE);
 

@@ -17,8 +17,10 @@ import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Coordkit's own participant, behind the JDK's server. */
+@Tag("slow")
 class JdkServerContractTest extends OverHttpContract {
     private static Effects database;
 

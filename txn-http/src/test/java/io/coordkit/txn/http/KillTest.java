@@ -31,12 +31,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process gets SIGKILL while transactions with results wait at each of their points. Each is all or nothing. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class KillTest {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration START = Duration.ofMinutes(2);

@@ -24,10 +24,12 @@ import java.util.Deque;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The participant of examples/node. Its business code is in contract.mjs, and asks this test what to do. */
 @SuppressWarnings("NullAway.Init") // JUnit and openParticipant set the fields
+@Tag("slow")
 class NodeContractTest extends ParticipantContract {
     private static final String SECRET = "the-secret-of-the-contract";
     private static final InetSocketAddress FREE_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -20,10 +20,12 @@ import java.util.Base64;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A tool replaces the files of a running server. The certificate named "client" plays the renewed one. */
+@Tag("slow")
 class TlsRenewalTest {
     private final TestCertificates files = TestCertificates.create();
     private KeyStore renewed;

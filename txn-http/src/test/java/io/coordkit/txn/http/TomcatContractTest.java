@@ -4,9 +4,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same behind a servlet. Calls are asynchronous requests, and inquiries are not. */
+@Tag("slow")
 class TomcatContractTest extends JdkServerContractTest {
     private static EmbeddedTomcat tomcat;
     private int mounted;

@@ -33,8 +33,10 @@ import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TwoPhaseOverHttpTest {
     private static JdbcDataSource database() {
         JdbcDataSource source = new JdbcDataSource();

@@ -16,10 +16,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each fault makes its rule fail. A fault changes the statements of the outbox on H2, or the calls to it. */
+@Tag("slow")
 class BrokenOutboxTest {
     private static volatile Fault planted = Fault.M1_COMMITS_BY_ITSELF;
 

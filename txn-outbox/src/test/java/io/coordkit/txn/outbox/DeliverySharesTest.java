@@ -8,11 +8,13 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Outbox;
 import java.sql.Connection;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that hang leave threads and connections to others. No test waits as long as the default time limit. */
+@Tag("slow")
 class DeliverySharesTest extends Deliveries {
     private static final String FAIL_ALL = "UPDATE coordkit_outbox SET failures = 1";
 

@@ -44,6 +44,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Messages reach a destination in another service, over each transport. */
 @ParameterizedClass
 @ValueSource(strings = {"http", "grpc"})
+@Tag("slow")
 class TransportsTest {
     private static final String SECRET = "the-same-secret-on-both-sides";
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -8,10 +8,12 @@ import io.coordkit.testkit.ContractRun;
 import io.coordkit.testkit.server.Servers;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each fault makes its rule fail. */
+@Tag("slow")
 class BrokenSagasTest {
     private static volatile SagaFault planted = SagaFault.G1_ACCEPTS_ANOTHER_INPUT;
 

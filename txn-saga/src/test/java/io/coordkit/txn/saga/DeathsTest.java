@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that kill their process. A process counts as dead once it can no longer reach its database. */
+@Tag("slow")
 class DeathsTest extends StuckSagas {
     @RegisterExtension
     static final SagaDatabase DATABASE = h2();

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * reservation stays open, and earlier answers hold. The log is on a disk that loses what was not forced.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class CrashMatrixTest {
     private static final int MAX_BRANCHES = 3;
     private static final int AT_ONCE = 16;

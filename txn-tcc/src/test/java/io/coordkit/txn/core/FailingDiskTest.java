@@ -35,12 +35,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every operation on the disk fails once in every way, and the machine dies at each one. */
+@Tag("slow")
 class FailingDiskTest {
     /** By default, each operation fails in one of the ways. If large tests run as a whole, it fails in all of them. */
     private static final int STEP = TestSize.of(DiskFault.values().length, 1);

@@ -28,12 +28,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A coordinator with a failing log acknowledges no decision that is not on disk, and continues without a restart. */
+@Tag("slow")
 class LogFailuresTest {
     private static final long SEGMENT_BYTES = 700;
     private static final int TRANSACTIONS = 4;

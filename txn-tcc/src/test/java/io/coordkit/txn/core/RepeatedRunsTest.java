@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A gid that runs again on another path ends with exactly the effects of its committed run, wherever something dies.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class RepeatedRunsTest {
     private static final int AT_ONCE = 8;
     private static final int MAX_SEEDS = 100;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A participant that stops answering, one that does so in the second phase only, and others that work. */
+@Tag("slow")
 class DeadParticipantTest {
     private static final BranchReply DONE = new BranchReply.Done();
     private static final int PERMITS = 8;

@@ -35,6 +35,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With default settings, a hundred transactions that hang stop no other work, and their callers hear "busy". */
 @Timeout(180)
+@Tag("slow")
 class OverloadTest {
     private static final int STUCK = 100;
 

@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers may hold all connections of the pool while they wait for Coordkit. */
+@Tag("slow")
 class SpareConnectionsTest {
     private static final SqlExecutor.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1");
 

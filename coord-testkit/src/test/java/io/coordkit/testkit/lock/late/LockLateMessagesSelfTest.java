@@ -6,8 +6,10 @@ import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.Rule;
 import io.coordkit.testkit.lock.late.ToyBackend.Fault;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /** Rule L80 accepts a correct backend, and each of its checks finds a broken one. */
+@Tag("slow")
 class LockLateMessagesSelfTest {
     private static final int MOST_RUNS = 100;
 

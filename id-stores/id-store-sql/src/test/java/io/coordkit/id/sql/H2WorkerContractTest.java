@@ -6,7 +6,9 @@ import io.coordkit.testkit.server.Servers;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class H2WorkerContractTest extends WorkerLeaseContract {
     private static final AtomicInteger DATABASES = new AtomicInteger();
 

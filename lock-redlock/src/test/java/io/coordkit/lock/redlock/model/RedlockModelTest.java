@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.redlock.model.RedlockModel.Limits;
 import io.coordkit.testkit.TestSize;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * checks for each rule that a promise breaks without it. Nodes are interchangeable in the traces: node 1 in one step
  * may be node 2 in the next.
  */
+@Tag("slow")
 class RedlockModelTest {
     /** Enough ticks for a grant, the loss of a node's data, its delay of two ticks, and another grant. */
     private static final Limits LIMITS = new Limits(3, 1, 2, 1, false);

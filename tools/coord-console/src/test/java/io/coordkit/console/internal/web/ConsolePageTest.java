@@ -22,12 +22,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /** An operator uses the page in Chromium. */
+@Tag("slow")
 class ConsolePageTest extends InBrowser {
     private static final Duration FINE = Duration.ZERO;
     private static final String MARKUP = "<img src=x onerror=alert(1)>&#?";
