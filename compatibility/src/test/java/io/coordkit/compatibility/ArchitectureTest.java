@@ -97,9 +97,13 @@ class ArchitectureTest {
 
         assertThat(knowing)
                 .filteredOn(name -> !name.matches("internal\\.sql\\.\\w*Dialect|sql\\.(DatabaseKind|SqlDialect)"))
-                .filteredOn(name -> !name.matches("txn\\.twophase\\.\\w+Xa")) // each names its own kind
+                // Each of these names its own kind.
+                .filteredOn(name -> !name.matches("txn\\.twophase\\.internal\\.database\\.\\w+Xa"))
                 .containsExactly(
-                        "lock.sql.LockRows", "txn.outbox.OutboxSql", "txn.saga.SagaQueues", "txn.twophase.XaServer");
+                        "lock.sql.LockRows",
+                        "txn.outbox.OutboxSql",
+                        "txn.saga.SagaQueues",
+                        "txn.twophase.internal.database.XaServer");
     }
 
     @Test
