@@ -55,8 +55,12 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Event;
 
-/** Each mistake in the coordinator or participant makes the rules about it fail. Each rule detects a mistake. */
-class MistakesTest {
+/**
+ * Each mistake in the coordinator or participant makes the rules about it fail. Each rule detects a mistake.
+ *
+ * <p>This class is public, because a changed class in another package calls {@link #kill}.
+ */
+public class MistakesTest {
     private static final int AT_ONCE = 4;
 
     /** A mistake, and the rules that detect it. */
