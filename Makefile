@@ -23,9 +23,10 @@ test: ## run the linter and all tests on one server of each kind; MODULE=lock-re
 conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
 
+# With the optimizing compiler, a module needs about three times the processor time. So fewer modules run at once.
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
 	scripts/install-test-servers --soak
-	scripts/run-tests $(SOAK) -Dcoordkit.full=true -Dtest.jvm= -Dtest.excludedGroups='conformance|faults'
+	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Dcoordkit.full=true -Dtest.jvm= -Dtest.excludedGroups='conformance|faults'
 	$(if $(SOAK),,scripts/run-tests integrations/coord-spring-boot-starter -Dboot=4.1)
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)
