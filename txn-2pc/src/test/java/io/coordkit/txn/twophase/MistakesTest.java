@@ -55,6 +55,7 @@ import org.junit.platform.engine.discovery.MethodSelector;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Event;
+import org.junit.platform.testkit.engine.Events;
 
 /**
  * Each mistake in the coordinator or participant makes the rules about it fail. Each rule detects a mistake.
@@ -517,16 +518,18 @@ public class MistakesTest {
                         selected(loader, mistake.on(), TwoPhaseContract.class, rules),
                         selected(loader, H2XaParticipantTest.class, XaParticipantContract.class, rules))
                 .toArray(MethodSelector[]::new);
-        return EngineTestKit.engine("junit-jupiter")
+        Events tests = EngineTestKit.engine("junit-jupiter")
                 .selectors(selectors)
                 .configurationParameter("junit.jupiter.execution.parallel.enabled", "true")
                 .configurationParameter("junit.jupiter.execution.parallel.mode.default", "concurrent")
                 .configurationParameter("junit.jupiter.execution.parallel.config.strategy", "fixed")
                 .configurationParameter("junit.jupiter.execution.parallel.config.fixed.parallelism", "4")
                 .execute()
-                .testEvents()
-                .failed()
-                .stream()
+                .testEvents();
+        assertThat(tests.started().map(MistakesTest::rule))
+                .as("rules that have run")
+                .containsAll(rules);
+        return tests.failed().stream()
                 .peek(failed -> say(mistake, failed))
                 .map(MistakesTest::rule)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -545,10 +548,9 @@ public class MistakesTest {
     private static Stream<MethodSelector> selected(
             MutantLoader loader, Class<?> test, Class<?> cases, Set<String> rules) throws ClassNotFoundException {
         Class<?> loaded = loader.loadClass(test.getName());
-        return Arrays.stream(cases.getDeclaredMethods())
-                .map(Method::getName)
-                .filter(name -> rules.contains(rule(name)))
-                .map(name -> selectMethod(loaded, name));
+        return Arrays.stream(loader.loadClass(cases.getName()).getDeclaredMethods())
+                .filter(method -> rules.contains(rule(method.getName())))
+                .map(method -> selectMethod(loaded, method));
     }
 
     private static String rule(String method) {
