@@ -173,6 +173,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
     private static final class Play implements AutoCloseable {
         private final Scenario scenario;
         private final int branches;
+        private final boolean awaitsRenewal;
         private final String gid = "run-" + RUNS.incrementAndGet() + "-";
         private final LogDatabase logDatabase;
         private final TxnLog log;
@@ -197,6 +198,9 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             paid.useHandle(handle -> handle.execute("CREATE TABLE paid (id VARCHAR(64) PRIMARY KEY)"));
             this.scenario = scenario;
             this.branches = branches;
+            // A quick run would end before the first renewal of the lease.
+            this.awaitsRenewal =
+                    scenario == Scenario.LEFT_UNDECIDED || fatal.what().equals("TxnLog.renew");
             this.process = new FragileProcess(fatal, occurrence);
             this.participant = scenario.hasParticipant() ? openParticipant(branches - 1) : null;
         }
@@ -255,7 +259,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                 run(coordinator);
             }
             awaitUnlessDead(() -> isSettled(coordinator));
-            if (scenario == Scenario.LEFT_UNDECIDED) {
+            if (awaitsRenewal) {
                 awaitUnlessDead(() -> process.passed().containsKey("TxnLog.renew answered"));
             }
             close(coordinator);
