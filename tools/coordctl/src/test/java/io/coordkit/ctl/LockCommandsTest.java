@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -184,6 +185,7 @@ class LockCommandsTest {
     /** Also prints how long the first page and all pages take. */
     @ParameterizedTest
     @MethodSource("stores")
+    @Timeout(1800) // at full size, etcd and ZooKeeper need many minutes to grant the locks
     void pages_containEveryLock(Kind kind) throws Exception {
         int count = TestSize.of(120, 100_000);
         try (Servers own = Servers.own()) {
