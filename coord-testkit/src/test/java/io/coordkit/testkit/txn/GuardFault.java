@@ -1,5 +1,7 @@
 package io.coordkit.testkit.txn;
 
+import java.util.Set;
+
 /** Faults of a participant's guard. Each breaks the rule at the beginning of its name. */
 enum GuardFault {
     NONE,
@@ -31,5 +33,14 @@ enum GuardFault {
 
     String rule() {
         return name().substring(0, name().indexOf('_'));
+    }
+
+    /** All rules that this fault breaks. The rules on results also check what refused and cancelled tries leave. */
+    Set<String> brokenRules() {
+        return switch (this) {
+            case T22_RUNS_THE_EMPTY_CANCEL -> Set.of(rule(), "T40");
+            case T23_FORGETS_ON_CANCEL, T25_IGNORES_THE_PAYLOAD -> Set.of(rule(), "T38");
+            default -> Set.of(rule());
+        };
     }
 }

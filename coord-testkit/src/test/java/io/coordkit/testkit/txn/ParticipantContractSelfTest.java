@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each fault makes its own rule of the participant contract fail, and no other rule. Without a fault, all rules pass.
+ * Each fault makes its own rule of the participant contract fail, and no unrelated rule. Without a fault, all rules
+ * pass.
  */
 @Tag("slow")
 class ParticipantContractSelfTest {
@@ -26,7 +27,8 @@ class ParticipantContractSelfTest {
             assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
         } else {
             assertThat(ContractRun.brokenRules(Broken.class, "", planted.rule()))
-                    .containsExactly(planted.rule());
+                    .contains(planted.rule())
+                    .isSubsetOf(planted.brokenRules());
         }
     }
 
