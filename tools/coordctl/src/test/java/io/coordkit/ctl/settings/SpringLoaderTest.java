@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.env.SpringApplicationJsonEnvironmentPostProcessor;
@@ -25,6 +26,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Random files, imports, profiles and variables, read by coordctl and by Spring Boot's own loader. */
 @Tag("slow")
+@Timeout(1800) // for the rounds at full size
 class SpringLoaderTest {
     private static final int ROUNDS = TestSize.of(25, 1_000);
     private static final List<String> KEYS =
