@@ -143,8 +143,7 @@ final class TestShop implements AutoCloseable {
     /** Returns the id that marks the branches of a log's coordinators in the connection's database. */
     static String owner(Connection connection, String logIdentity) throws SQLException {
         Statements sql = Statements.on(connection);
-        QualifiedTable table =
-                TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, XaDatabase.class);
+        QualifiedTable table = TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, XaDatabase.class);
         XaServer server = XaServer.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
         return new ResourceName(table, server.schemaName(sql), logIdentity).owner(sql);
     }
