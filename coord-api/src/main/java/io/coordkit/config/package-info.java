@@ -1,3 +1,4 @@
+/** How modules read their settings. */
 @NullMarked
 package io.coordkit.config;
 

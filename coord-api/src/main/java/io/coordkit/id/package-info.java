@@ -1,3 +1,4 @@
+/** Id generators, and their sources of ranges and worker numbers. */
 @NullMarked
 package io.coordkit.id;
 

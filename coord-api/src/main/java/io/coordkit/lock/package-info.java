@@ -1,3 +1,4 @@
+/** Locks with fencing tokens, semaphores and leader elections. */
 @NullMarked
 package io.coordkit.lock;
 

@@ -1,3 +1,4 @@
+/** The events of all parts, for metrics and logs. */
 @NullMarked
 package io.coordkit.observe;
 

@@ -1,3 +1,4 @@
+/** Fences and schemas in a database. */
 @NullMarked
 package io.coordkit.sql;
 

@@ -1,3 +1,4 @@
+/** Clocks and timers, which tests can replace. */
 @NullMarked
 package io.coordkit.time;
 

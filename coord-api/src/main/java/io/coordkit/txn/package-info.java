@@ -1,3 +1,4 @@
+/** Transactions, their participants and their outcomes. */
 @NullMarked
 package io.coordkit.txn;
 

@@ -1,3 +1,4 @@
+/** The interfaces that a store of ids implements. */
 @NullMarked
 package io.coordkit.id.spi;
 

@@ -1,3 +1,4 @@
+/** The interfaces that a lock backend implements. */
 @NullMarked
 package io.coordkit.lock.spi;
 

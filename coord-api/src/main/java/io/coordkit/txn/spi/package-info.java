@@ -1,3 +1,4 @@
+/** The interfaces of transaction logs and of endpoints for participants. */
 @NullMarked
 package io.coordkit.txn.spi;
 

@@ -1,3 +1,4 @@
+/** Ids that are ordered by time. */
 @NullMarked
 package io.coordkit.id.snowflake;
 

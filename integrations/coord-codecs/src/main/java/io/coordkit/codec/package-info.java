@@ -1,3 +1,4 @@
+/** Requests, results and messages as JSON or protobuf. */
 @NullMarked
 package io.coordkit.codec;
 

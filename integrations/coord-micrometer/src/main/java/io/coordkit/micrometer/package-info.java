@@ -1,3 +1,4 @@
+/** Metrics for Micrometer. */
 @NullMarked
 package io.coordkit.micrometer;
 

@@ -1,3 +1,4 @@
+/** Locks and fences on etcd. */
 @NullMarked
 package io.coordkit.lock.etcd;
 

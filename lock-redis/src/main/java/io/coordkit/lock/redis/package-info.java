@@ -1,3 +1,4 @@
+/** Locks and fences on Redis. */
 @NullMarked
 package io.coordkit.lock.redis;
 

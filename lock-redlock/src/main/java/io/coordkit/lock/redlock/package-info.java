@@ -1,3 +1,4 @@
+/** Locks on a majority of independent Redis servers. */
 @NullMarked
 package io.coordkit.lock.redlock;
 

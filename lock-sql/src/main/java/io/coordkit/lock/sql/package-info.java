@@ -1,3 +1,4 @@
+/** Locks in a database. */
 @NullMarked
 package io.coordkit.lock.sql;
 

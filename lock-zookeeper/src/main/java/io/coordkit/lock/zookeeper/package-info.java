@@ -1,3 +1,4 @@
+/** Locks on ZooKeeper. */
 @NullMarked
 package io.coordkit.lock.zookeeper;
 

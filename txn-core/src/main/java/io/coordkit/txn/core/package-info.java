@@ -1,3 +1,4 @@
+/** Transaction logs in a database and in files. */
 @NullMarked
 package io.coordkit.txn.core;
 

@@ -1,3 +1,4 @@
+/** Participants and destinations in other services, over gRPC. */
 @NullMarked
 package io.coordkit.txn.grpc;
 

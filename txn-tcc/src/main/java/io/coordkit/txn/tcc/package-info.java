@@ -1,3 +1,4 @@
+/** Coordinators and participants of Try-Confirm-Cancel. */
 @NullMarked
 package io.coordkit.txn.tcc;
 

@@ -1,3 +1,4 @@
+/** Redis through the client library Lettuce. */
 @NullMarked
 package io.coordkit.redis.lettuce;
 

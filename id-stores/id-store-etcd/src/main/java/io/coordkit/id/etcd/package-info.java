@@ -1,3 +1,4 @@
+/** Ranges of ids and worker numbers in etcd. */
 @NullMarked
 package io.coordkit.id.etcd;
 

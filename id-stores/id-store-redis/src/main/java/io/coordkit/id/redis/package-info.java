@@ -1,3 +1,4 @@
+/** Ranges of ids and worker numbers in Redis. */
 @NullMarked
 package io.coordkit.id.redis;
 

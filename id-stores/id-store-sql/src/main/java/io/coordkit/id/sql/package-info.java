@@ -1,3 +1,4 @@
+/** Ranges of ids and worker numbers in a database. */
 @NullMarked
 package io.coordkit.id.sql;
 

@@ -1,3 +1,4 @@
+/** Worker numbers in ZooKeeper. */
 @NullMarked
 package io.coordkit.id.zookeeper;
 
