@@ -12,7 +12,7 @@ import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCredentials;
-import io.lettuce.core.RedisCredentialsProvider;
+import io.lettuce.core.RedisCredentialsProvider.ImmediateRedisCredentialsProvider;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
@@ -166,11 +166,15 @@ final class LettuceOpener {
         return builder.build();
     }
 
-    /** Lettuce asks for the password each time that it connects. */
+    /**
+     * Lettuce asks for the password each time that it connects. With any other type of provider, it logs in on the JDK's
+     * common pool, which the application may keep busy.
+     */
     private static void authenticate(RedisURI.Builder builder, Credentials login) {
         if (login.password().isPresent()) {
-            builder.withAuthentication(RedisCredentialsProvider.from(() -> RedisCredentials.just(
-                    login.user().orElse(null), login.password().orElseThrow())));
+            ImmediateRedisCredentialsProvider provider = () -> RedisCredentials.just(
+                    login.user().orElse(null), login.password().orElseThrow());
+            builder.withAuthentication(provider);
         }
     }
 
