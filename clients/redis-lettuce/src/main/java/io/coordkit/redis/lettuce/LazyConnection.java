@@ -1,6 +1,7 @@
 package io.coordkit.redis.lettuce;
 
 import io.coordkit.internal.Threads;
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.api.StatefulConnection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,8 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
 
     /** The pause after a failed attempt, so that many calls do not cause as many attempts. */
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+
+    private static final int MOST_TRIES_FOR_REASON = 3;
 
     private final Supplier<C> connect;
     private final Threads threads = Threads.ofOpener();
@@ -68,7 +71,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
     private void open(CompletableFuture<C> fresh, Duration pause) {
         try {
             TimeUnit.NANOSECONDS.sleep(pause.toNanos());
-            C connection = connect.get();
+            C connection = connectOrFindReason();
             if (!fresh.complete(connection)) {
                 connection.close(); // too late
             }
@@ -77,6 +80,18 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
             fresh.completeExceptionally(e);
         } catch (RuntimeException | Error e) {
             fresh.completeExceptionally(e);
+        }
+    }
+
+    private C connectOrFindReason() {
+        for (int tries = 1; ; tries++) {
+            try {
+                return connect.get();
+            } catch (RedisConnectionException e) {
+                if (tries == MOST_TRIES_FOR_REASON || !LettuceFailure.mayHideRefusedLogin(e)) {
+                    throw e;
+                }
+            }
         }
     }
 

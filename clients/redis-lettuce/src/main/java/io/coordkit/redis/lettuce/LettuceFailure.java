@@ -33,6 +33,16 @@ final class LettuceFailure {
         return LogText.brief(root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage());
     }
 
+    /**
+     * Whether a failure to connect may stand for a refused login. Lettuce closes the channel after a refusal. If one of
+     * its threads is delayed at that moment, it reports only the closed channel. It has no exception type for this.
+     */
+    static boolean mayHideRefusedLogin(Throwable failure) {
+        String reason = reason(failure);
+        return reason.contains("Connection closed prematurely")
+                || reason.contains("RedisHandshakeHandler not registered");
+    }
+
     /** If no node of a cluster could be asked, Lettuce adds the failure of each node as a suppressed exception. */
     private static @Nullable Throwable causeOf(Throwable failure) {
         Throwable[] suppressed = failure.getSuppressed();
