@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.Yaml;
@@ -25,6 +26,12 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class YamlDocuments {
     /** A variable that Maven replaces when it builds the application. YAML allows it only in quotes. */
     private static final Pattern MAVEN_VARIABLE = Pattern.compile("(?m)(?<=[:-] )@[\\w.-]+@(?=[ \\t]*(#.*)?$)");
+
+    /**
+     * Stands before each such variable while the text is parsed, so that no value begins with {@code @}. Quotes would
+     * change a longer value that only contains the pattern. Random, so that no file contains it.
+     */
+    private static final String MARKER = UUID.randomUUID().toString();
 
     /** Aliases can repeat a part of the file without end. */
     private static final int MOST_NODES = 100_000;
@@ -52,9 +59,9 @@ final class YamlDocuments {
 
     private static List<Map<String, String>> parse(YamlDocuments reader, String text) {
         List<Map<String, String>> documents = new ArrayList<>();
-        String quoted = MAVEN_VARIABLE.matcher(text).replaceAll("'$0'");
+        String marked = MAVEN_VARIABLE.matcher(text).replaceAll(MARKER + "$0");
         try {
-            for (Node root : new Yaml().composeAll(new StringReader(quoted))) {
+            for (Node root : new Yaml().composeAll(new StringReader(marked))) {
                 if (!(root instanceof MappingNode) && !root.getTag().equals(Tag.NULL)) {
                     throw reader.refusal(root.getStartMark(), "there must be keys with values, such as 'uri: ...'");
                 }
@@ -64,7 +71,7 @@ final class YamlDocuments {
             }
         } catch (YAMLException | NumberFormatException e) { // not passed on, because it quotes the line
             throw reader.refusal(
-                    e instanceof MarkedYAMLException marked ? marked.getProblemMark() : null,
+                    e instanceof MarkedYAMLException placed ? placed.getProblemMark() : null,
                     "this is not valid YAML. Indent with spaces, and put values with special characters in quotes");
         }
         return documents;
@@ -77,7 +84,7 @@ final class YamlDocuments {
         if (node instanceof ScalarNode scalar) {
             boolean isNull = scalar.getTag().equals(Tag.NULL);
             if (!isNull || !skipsNulls) {
-                values.put(key, isNull ? "" : scalar.getValue());
+                values.put(key, isNull ? "" : text(scalar));
             }
         } else if (node instanceof SequenceNode list) {
             for (int i = 0; i < list.getValue().size(); i++) {
@@ -104,13 +111,17 @@ final class YamlDocuments {
                     entries(merged, depth + 1).forEach(entries::putIfAbsent);
                 }
             } else if (entry.getKeyNode() instanceof ScalarNode name) {
-                if (!own.add(name.getValue())) {
+                if (!own.add(text(name))) {
                     throw refusal(name.getStartMark(), "this key appears twice. Remove one of the two");
                 }
-                entries.put(name.getValue(), value);
+                entries.put(text(name), value);
             }
         }
         return entries;
+    }
+
+    private static String text(ScalarNode scalar) {
+        return scalar.getValue().replace(MARKER, "");
     }
 
     private ConfigurationException refusal(@Nullable Mark place, String reason) {

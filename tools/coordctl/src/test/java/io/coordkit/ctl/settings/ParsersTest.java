@@ -94,6 +94,26 @@ class ParsersTest {
     }
 
     @Test
+    void textThatLooksLikeAVariableOfMaven_isNotChanged() {
+        String yaml = """
+                variable: @project.version@ # not replaced yet
+                plain: x - @a@
+                single: 'x: @a@ #1'
+                "x: @a@ #1": "x: @a@ #2"
+                block: |-
+                  x: @a@
+                """;
+
+        assertThat(YamlDocuments.parse("file", yaml))
+                .containsExactly(Map.of(
+                        "variable", "@project.version@",
+                        "plain", "x - @a@",
+                        "single", "x: @a@ #1",
+                        "x: @a@ #1", "x: @a@ #2",
+                        "block", "x: @a@"));
+    }
+
+    @Test
     void placeholder_givesTheValueOrElseItsDefault() {
         for (int i = 0; i < ROUNDS; i++) {
             String value = text("a", ":", "/", "{b}", "$ ", "=");
