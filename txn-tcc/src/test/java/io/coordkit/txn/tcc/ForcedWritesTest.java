@@ -13,6 +13,7 @@ import io.coordkit.txn.spi.BranchReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,11 +136,25 @@ class ForcedWritesTest {
         }
     }
 
+    /** The temporary directory may be in memory. There MariaDB maps its redo log and never calls fsync. */
+    private static String databaseWithLogOnDisk(MariaDbServer server) throws IOException {
+        String url = server.createDatabase("shop");
+        String data = Jdbi.create(url)
+                .withHandle(handle ->
+                        handle.select("SELECT @@datadir").mapTo(String.class).one());
+        Path log = Path.of(data, "ib_logfile0");
+        Path onDisk = Path.of("target", "mariadb-redo-log").toAbsolutePath();
+        server.kill9();
+        Files.createSymbolicLink(log, Files.move(log, onDisk, StandardCopyOption.REPLACE_EXISTING));
+        server.restart();
+        return url;
+    }
+
     @Test
     void aDecisionInTheCallersTransaction_isForcedWithIt() throws Exception {
         BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
         try (MariaDbServer server = MariaDbServer.start();
-                HikariDataSource pool = BankProcess.pool(server.createDatabase("shop"), BankProcess.PATIENCE);
+                HikariDataSource pool = BankProcess.pool(databaseWithLogOnDisk(server), BankProcess.PATIENCE);
                 Handle shop = Jdbi.open(pool)) {
             shop.execute("CREATE TABLE orders (id VARCHAR(64) PRIMARY KEY)");
             Path pidFile =
@@ -171,6 +186,9 @@ class ForcedWritesTest {
                         alone,
                         together,
                         apart);
+                assertThat(alone)
+                        .as("forced writes that strace sees for a commit")
+                        .isGreaterThan(0.9);
                 assertThat(together).isLessThan((alone + apart) / 2);
             }
         }
