@@ -32,6 +32,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -69,6 +70,9 @@ final class SimulatedCluster implements AutoCloseable {
     /** The results that the body of the transaction has got. */
     private final Queue<String> seen = new ConcurrentLinkedQueue<>();
 
+    private final AtomicInteger openQuestions = new AtomicInteger();
+
+    private volatile boolean losesQuestions;
     private volatile InquiryEndpoint home = any -> CompletableFuture.failedStage(new IllegalStateException("not yet"));
     private volatile @Nullable Operation cut;
     private @Nullable TxnLog log;
@@ -108,7 +112,12 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     private CompletionStage<InquiryReply> ask(Inquiry inquiry) {
-        return home.ask(inquiry);
+        openQuestions.incrementAndGet();
+        return CompletableFuture.completedStage(inquiry)
+                .thenCompose(question -> losesQuestions
+                        ? CompletableFuture.<InquiryReply>failedStage(new TxnException("The question is lost", null))
+                        : home.ask(question))
+                .whenComplete((reply, failure) -> openQuestions.decrementAndGet());
     }
 
     private void strike(Victim victim) {
@@ -418,12 +427,20 @@ final class SimulatedCluster implements AutoCloseable {
      */
     void awaitNoQuestion() {
         awaitNothingReserved();
-        process.awaitReturns();
+        losesQuestions = isCommitted(); // a participant may have read its row before the confirm, and ask later
+        await("no question is open", () -> openQuestions.get() == 0);
+        assertLogAgrees();
     }
 
     /** Whether the branches are confirmed. */
     boolean isCommitted() {
         return participant.effects(GID, Operation.CONFIRM) > 0;
+    }
+
+    private void assertLogAgrees() {
+        status().ifPresent(status -> assertThat(status.state().isCommit())
+                .as("%s: in the log is %s", fatal, status)
+                .isEqualTo(isCommitted()));
     }
 
     private void assertAllOrNothing() {
@@ -437,10 +454,7 @@ final class SimulatedCluster implements AutoCloseable {
                 .as("%s: results", fatal)
                 .hasSize(tries)
                 .containsAll(seen);
-        open().status(GID)
-                .ifPresent(status -> assertThat(status.state().isCommit())
-                        .as("%s: in the log", fatal)
-                        .isEqualTo(committed));
+        assertLogAgrees();
         if (answer.isDone() && !answer.isCompletedExceptionally()) {
             Outcome<String> told = answer.join();
             boolean definite = told instanceof Outcome.Committed || told instanceof Outcome.Aborted;
