@@ -257,7 +257,7 @@ final class LockDriver implements LockEffects {
     @Override
     public void callFailed(LockRequest request, String call, Throwable failure, boolean first) {
         String message = LogText.brief(failure);
-        if (first) {
+        if (first && client.claimWarning()) {
             String valid = call.equals("renew") ? "; the lock stays valid for another " + request.remaining() : "";
             log.warn(
                     "Lock '{}': the call '{}' to the store failed ({}). It is repeated{}",
@@ -271,7 +271,9 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void releaseUnacknowledged() {
-        log.warn("Lock '{}': the store never acknowledged the release. The lock has expired there by now", label());
+        if (client.claimWarning()) {
+            log.warn("Lock '{}': the store never acknowledged the release. The lock has expired there by now", label());
+        }
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ public final class LockEngine {
     private final ConcurrentHashMap<String, LockDriver> shared = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<LockId.Lock, Set<LockDriver>> separate = new ConcurrentHashMap<>();
     private final Threads threads = Threads.ofOpener();
+    private final AtomicBoolean warnedAtClose = new AtomicBoolean();
     private volatile boolean closed;
 
     /** The function {@code detail} returns the message of an exception without the lock's name. */
@@ -181,6 +183,14 @@ public final class LockEngine {
                 shared.values().stream(), separate.values().stream().flatMap(Set::stream));
     }
 
+    /**
+     * Returns whether a lock may warn of a failed call. While the client closes, only the first one may, to show the
+     * cause. {@link #close()} then reports all locks in one line, and no warning follows it.
+     */
+    boolean claimWarning() {
+        return !closed || !warnedAtClose.getAndSet(true);
+    }
+
     public void close() {
         if (closed) {
             return;
@@ -220,6 +230,7 @@ public final class LockEngine {
                     options.ttl(),
                     inUse().limit(LOGGED_NAMES).map(LockDriver::label).toList());
         } finally {
+            warnedAtClose.set(true);
             exit.unregister();
             runtime.close();
             Duration left = wait.minusNanos(System.nanoTime() - closingSince);
