@@ -11,8 +11,9 @@ enum LockFault {
     /** The tokens of two holders at a time interleave. */
     L1_GRANTS_A_HELD_LOCK_NOW_AND_THEN("L2"),
     /** Shows wherever tokens are compared. */
-    L2_REPEATS_A_TOKEN("L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65"),
-    L3_REENTRY_DOES_NOT_COUNT,
+    L2_REPEATS_A_TOKEN("L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68"),
+    /** Shows wherever a hold is entered again. */
+    L3_REENTRY_DOES_NOT_COUNT("L72"),
     L4_BUSY_IS_CALLED_UNREACHABLE,
     L5_CANCELLING_DOES_NOT_WITHDRAW("L34"),
     L6_A_REPEAT_IS_A_NEW_GRANT,
@@ -25,9 +26,9 @@ enum LockFault {
     /** Shows wherever a loss has to be noticed. */
     L10_RENEWALS_OF_LOST_LOCKS_SUCCEED("L20", "L21", "L42", "L44", "L47", "L48"),
     /** Shows wherever the old holder of a lost lock closes its hold. */
-    L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56"),
+    L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56", "L70"),
     /** Shows wherever a single remaining waiter must be woken. */
-    L12_A_LONE_WAITER_IS_NOT_WOKEN("L1", "L2", "L33", "L34", "L41", "L43", "L58", "L64"),
+    L12_A_LONE_WAITER_IS_NOT_WOKEN("L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65"),
     L13_A_LEAVING_WAITER_KEEPS_ITS_WAKE_UP,
     L14_IGNORES_CASE,
     L15_ACCEPTS_ANY_NAME,
@@ -37,7 +38,7 @@ enum LockFault {
     /** Shows wherever closing a client must release its locks. */
     L17_CLOSE_DOES_NOTHING("L46", "L66"),
     /** Shows wherever a lock is asked for right after its release. */
-    L18_A_RELEASED_LOCK_RESTS_A_WHILE("L16", "L25", "L34", "L64"),
+    L18_A_RELEASED_LOCK_RESTS_A_WHILE("L16", "L25", "L34", "L64", "L72"),
     L19_RENEWS_AFTER_RELEASE,
     /** A leader is called in the same way. */
     L20_CALL_DOES_NOT_MIND_A_LOSS("L44"),
@@ -70,37 +71,43 @@ enum LockFault {
     L44_A_LEADER_IS_NOT_INTERRUPTED("L20"),
     L45_NOBODY_EVER_WAITS,
     L46_THE_LIST_IGNORES_THE_PREFIX,
-    L47_A_FORCED_RELEASE_IS_IMMEDIATE,
-    L48_AN_IMMEDIATE_RELEASE_DOES_NOTHING,
-    L49_FREE_LOCKS_ARE_HELD_BY_NOBODY("L45", "L47"),
+    /** Readers and writers are released in the same way. */
+    L47_A_FORCED_RELEASE_IS_IMMEDIATE("L74"),
+    /** Readers and writers are released in the same way. */
+    L48_AN_IMMEDIATE_RELEASE_DOES_NOTHING("L74"),
+    L49_FREE_LOCKS_ARE_HELD_BY_NOBODY("L45", "L47", "L73", "L74"),
     /** Readers and writers are in two queues. */
-    L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56"),
-    L51_EACH_READER_HAS_A_TOKEN_OF_ITS_OWN("L56"),
+    L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74"),
+    L51_EACH_READER_HAS_A_TOKEN_OF_ITS_OWN("L56", "L73"),
     L52_READERS_OVERTAKE_WRITERS("L53", "L54", "L55"),
     /** Shows wherever a reader waits. */
-    L53_A_WAITING_READER_IS_NOT_WOKEN("L50", "L51", "L52", "L55"),
+    L53_A_WAITING_READER_IS_NOT_WOKEN("L50", "L51", "L52", "L55", "L74"),
     L54_DEAD_READERS_STAY,
     /** Shows wherever a writer stops waiting. */
     L55_A_WRITER_THAT_GIVES_UP_STAYS("L50", "L51", "L56"),
-    L56_RENEWALS_OF_LOST_READERS_SUCCEED,
+    L56_RENEWALS_OF_LOST_READERS_SUCCEED("L74"),
     L57_ONE_PERMIT_MORE("L58"),
     L58_A_PERMIT_THAT_IS_GIVEN_UP_STAYS("L57"),
     L59_PERMITS_ARE_FORCED_INTO_THEIR_RANGE,
     L60_A_THREAD_RUNS_UNTIL_THE_CLIENT_IS_CLOSED,
     L61_AS_LOCK_IGNORES_INTERRUPTS,
     /** Shows wherever a lock must stay taken although nobody renews it. */
-    L62_THE_STORE_DOES_NOT_HEAR_OF_LEASES("L65", "L66"),
-    L63_A_LEASE_NEVER_ENDS,
-    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY,
-    L65_A_CLOSED_HOLD_FREES_THE_LOCK("L66"),
+    L62_THE_STORE_DOES_NOT_HEAR_OF_LEASES("L65", "L66", "L68", "L69", "L70"),
+    /** Shows wherever a client waits for a lease to end. */
+    L63_A_LEASE_NEVER_ENDS("L62"),
+    /** Shows wherever a closed lease is acquired again. */
+    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68"),
+    /** The store gets the same request for an extension. */
+    L65_A_CLOSED_HOLD_FREES_THE_LOCK("L66", "L68", "L69", "L70", "L71"),
     L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS,
-    L67_A_LEASE_IS_FORCED_INTO_ITS_RANGE,
+    /** Shows wherever the times of a lease matter. */
+    L67_A_LEASE_IS_FORCED_INTO_ITS_RANGE("L62", "L65", "L66", "L71"),
     L68_THE_STORE_DOES_NOT_HEAR_OF_LATER_ENDS,
     L69_AN_UNANSWERED_EXTENSION_COUNTS,
     L70_EXTENSIONS_OF_LOST_LOCKS_SUCCEED,
     L71_AN_EXTENSION_DROPS_THE_MINIMUM_TIME,
     L72_NOBODY_WAITS_FOR_A_RELEASE,
-    L73_ONLY_THE_FIRST_READER_IS_SHOWN,
+    L73_ONLY_THE_FIRST_READER_IS_SHOWN("L74"),
     L74_A_FORCED_RELEASE_DOES_NOTHING("L47");
 
     private final String mayShowIn;
