@@ -2,11 +2,13 @@ package io.coordkit.spring
 
 import io.coordkit.lock.Hold
 import io.coordkit.lock.LockLostException
+import java.util.concurrent.Executors
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.CoroutineName
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.NonCancellable
+import kotlinx.coroutines.asCoroutineDispatcher
 import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.cancelAndJoin
@@ -15,7 +17,7 @@ import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
-import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.withContext
 import kotlinx.coroutines.withTimeout
 import kotlinx.coroutines.yield
@@ -47,7 +49,12 @@ class LockedCoroutinesTest {
     @AfterAll
     fun stop() = application.close()
 
-    private fun test(body: suspend CoroutineScope.() -> Unit) = runBlocking { withTimeout(60_000, body) }
+    /** A compiled call of `runBlocking` would not run with the older coroutines of Spring Boot 4.1. */
+    private fun test(body: suspend CoroutineScope.() -> Unit) {
+        Executors.newSingleThreadExecutor().asCoroutineDispatcher().use { thread ->
+            mono(thread) { withTimeout(60_000, body) }.block()
+        }
+    }
 
     @Test
     fun function_waitsWithoutItsThread_andHoldsTheLockWhileSuspended() = test {
