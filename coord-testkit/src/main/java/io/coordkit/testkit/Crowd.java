@@ -40,7 +40,11 @@ public final class Crowd {
             crowd.add(thread);
             return thread;
         });
-        try {
+        AutoCloseable ending = () -> {
+            threads.shutdownNow();
+            requireAllEnded(threads, crowd);
+        };
+        try (ending) { // unlike finally, this does not hide the failure of a task
             List<Future<T>> futures = new ArrayList<>();
             for (Callable<T> task : tasks) {
                 futures.add(threads.submit(() -> {
@@ -53,9 +57,6 @@ public final class Crowd {
                 results.add(future.get(limit.toSeconds(), TimeUnit.SECONDS));
             }
             return results;
-        } finally {
-            threads.shutdownNow();
-            requireAllEnded(threads, crowd);
         }
     }
 
@@ -83,14 +84,18 @@ public final class Crowd {
 
     /**
      * Runs the tasks on at most {@code atOnce} threads, and returns their results in any order. The time limit applies
-     * to all tasks together.
+     * to all tasks together. After a failure, no further task starts.
      */
     public static <T> List<T> share(List<? extends Callable<T>> tasks, int atOnce, Duration limit) throws Exception {
         Queue<Callable<T>> open = new ConcurrentLinkedQueue<>(tasks);
         Callable<List<T>> worker = () -> {
             List<T> results = new ArrayList<>();
-            for (Callable<T> task = open.poll(); task != null; task = open.poll()) {
-                results.add(task.call());
+            try {
+                for (Callable<T> task = open.poll(); task != null; task = open.poll()) {
+                    results.add(task.call());
+                }
+            } finally {
+                open.clear();
             }
             return results;
         };
