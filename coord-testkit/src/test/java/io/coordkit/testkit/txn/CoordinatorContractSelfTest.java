@@ -9,6 +9,8 @@ import io.coordkit.txn.spi.TxnLog;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -24,13 +26,21 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class CoordinatorContractSelfTest {
+    private static final ReadWriteLock MACHINE = new ReentrantReadWriteLock();
+
     @ParameterizedTest
     @EnumSource(CoordinatorFault.class)
     @Execution(ExecutionMode.CONCURRENT)
     void eachFaultIsDetectedByItsOwnRule(CoordinatorFault planted) {
-        Set<String> broken = planted == CoordinatorFault.NONE
-                ? ContractRun.brokenRules(Broken.class, planted.name())
-                : ContractRun.brokenRules(Broken.class, planted.name(), planted.rule());
+        Set<String> broken;
+        MACHINE.readLock().lock();
+        try {
+            broken = planted == CoordinatorFault.NONE
+                    ? ContractRun.brokenRules(Broken.class, planted.name())
+                    : ContractRun.brokenRules(Broken.class, planted.name(), planted.rule());
+        } finally {
+            MACHINE.readLock().unlock();
+        }
         if (planted != CoordinatorFault.NONE) {
             if (!broken.contains(planted.rule())) { // a thread that paused at the wrong time can hide a fault once
                 broken.addAll(ContractRun.brokenRules(Broken.class, planted.name(), Set.of(planted.rule())));
@@ -38,9 +48,14 @@ class CoordinatorContractSelfTest {
             assertThat(broken).contains(planted.rule());
             broken.remove(planted.rule());
         }
-        if (!broken
-                .isEmpty()) { // about fifty tests at once can lose their leases, but the same rule does not fail twice
-            broken.retainAll(ContractRun.brokenRules(Broken.class, planted.name()));
+        // In parallel, tests can delay each other until their leases and deadlines pass.
+        if (!broken.isEmpty()) {
+            MACHINE.writeLock().lock();
+            try {
+                broken = ContractRun.brokenRules(Broken.class, planted.name(), broken);
+            } finally {
+                MACHINE.writeLock().unlock();
+            }
         }
         assertThat(broken).as("other rules that fail").isEmpty();
     }
