@@ -8,6 +8,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.CrashPoint.Moment;
 import io.coordkit.txn.core.CrashPoint.Victim;
 import io.coordkit.txn.core.SimulatedParticipant.Effect;
@@ -233,8 +234,12 @@ final class RepeatedRuns implements AutoCloseable {
     private Optional<Outcome<List<String>>> told(Run run) throws InterruptedException {
         try {
             return run.outcome().isDone() ? Optional.of(run.outcome().get()) : Optional.empty();
-        } catch (ExecutionException e) { // on a slow machine, a coordinator can lose its short lease
-            assertThat(e).as("%s", story).hasCauseInstanceOf(LogUnavailableException.class);
+        } catch (ExecutionException e) {
+            // The caller in a dead process runs on, and every method of its log throws. On a slow machine, a living
+            // coordinator can lose its short lease.
+            assertThat(e)
+                    .as("%s", story)
+                    .hasCauseInstanceOf(run.process().isDead() ? TxnException.class : LogUnavailableException.class);
             return Optional.empty();
         }
     }
