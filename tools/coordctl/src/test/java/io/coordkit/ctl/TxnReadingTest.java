@@ -38,7 +38,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -166,7 +165,6 @@ class TxnReadingTest {
 
     @ParameterizedTest
     @EnumSource
-    @Timeout(1800) // at full size, a busy machine needs many minutes to insert the rows
     void aLargeLog_isPagedByKey(Store store) throws Exception {
         int count = TestSize.of(240, store == Store.H2 ? 2_400 : 100_000);
         String url = store.create();

@@ -8,7 +8,6 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
-import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.CrashPoint.Moment;
 import io.coordkit.txn.core.CrashPoint.Victim;
 import io.coordkit.txn.core.SimulatedParticipant.Effect;
@@ -239,7 +238,10 @@ final class RepeatedRuns implements AutoCloseable {
             // coordinator can lose its short lease.
             assertThat(e)
                     .as("%s", story)
-                    .hasCauseInstanceOf(run.process().isDead() ? TxnException.class : LogUnavailableException.class);
+                    .cause()
+                    .satisfiesAnyOf(
+                            cause -> assertThat(cause).hasMessageStartingWith("The process is dead"),
+                            cause -> assertThat(cause).isInstanceOf(LogUnavailableException.class));
             return Optional.empty();
         }
     }

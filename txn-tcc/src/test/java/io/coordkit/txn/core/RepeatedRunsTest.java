@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A gid that runs again on another path ends with exactly the effects of its committed run, wherever something dies.
  */
-@Timeout(value = 45, unit = TimeUnit.MINUTES)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class RepeatedRunsTest {
     private static final int AT_ONCE = 8;
@@ -39,7 +39,7 @@ class RepeatedRunsTest {
     void T84_theEffectsEqualTheCommittedBranches() throws Exception {
         List<Callable<Boolean>> plays = plays(TestSize.seed(RepeatedRunsTest.class), TestSize.of(1, 5));
 
-        assertThat(Crowd.share(TestSize.everyNth(3, 0, plays), AT_ONCE, Duration.ofMinutes(TestSize.of(12, 40))))
+        assertThat(Crowd.share(TestSize.everyNth(3, 0, plays), AT_ONCE, Duration.ofMinutes(12)))
                 .as("whether each point was reached")
                 .containsOnly(true);
     }

@@ -185,7 +185,7 @@ public final class LockEngine {
 
     /**
      * Returns whether a lock may warn of a failed call. While the client closes, only the first one may, to show the
-     * cause. {@link #close()} then reports all locks in one line, and no warning follows it.
+     * cause. {@link #close()} then reports all locks in one line. After that, no lock may warn.
      */
     boolean claimWarning() {
         return !closed || !warnedAtClose.getAndSet(true);
