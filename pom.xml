@@ -596,7 +596,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/e350e18e/${project.artifactId}.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/5277d40a/${project.artifactId}.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -613,18 +613,6 @@
               <excludes>
                 <exclude>*.internal</exclude>
                 <exclude>*.internal.*</exclude>
-                <!-- Members of package-private interfaces of e350e18e. Their class files say "public", but users cannot name them. -->
-                <exclude>io.coordkit.id.sql.Numbering$Dense</exclude>
-                <exclude>io.coordkit.id.sql.Numbering$Row</exclude>
-                <exclude>io.coordkit.id.sql.Numbering$Shared</exclude>
-                <exclude>io.coordkit.lock.redlock.Outcome$Held</exclude>
-                <exclude>io.coordkit.lock.redlock.Outcome$NoQuorum</exclude>
-                <exclude>io.coordkit.lock.redlock.Outcome$Outbid</exclude>
-                <exclude>io.coordkit.lock.redlock.Outcome$Split</exclude>
-                <exclude>io.coordkit.lock.redlock.Outcome$Won</exclude>
-                <exclude>io.coordkit.lock.sql.Notifications$Release</exclude>
-                <exclude>io.coordkit.lock.sql.Notifications$Subscription</exclude>
-                <exclude>io.coordkit.txn.tcc.Branches$Opener</exclude>
               </excludes>
             </parameter>
             <skip>${compatibility.skip}</skip>

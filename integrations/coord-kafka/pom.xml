@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.coordkit.kafka</module.name>
-    <!-- There is no released jar to compare with. -->
-    <compatibility.skip>true</compatibility.skip>
   </properties>
 
   <dependencies>

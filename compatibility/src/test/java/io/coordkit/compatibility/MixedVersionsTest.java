@@ -40,7 +40,7 @@ class MixedVersionsTest {
         Path output = folder.resolve("output");
 
         try (ChildJvm application =
-                ChildJvm.startOn(Released.classPath(Released.LAST, "txn-tcc"::equals), Application.class, output)) {
+                ChildJvm.startOn(Released.classPath(Released.THIRD, "txn-tcc"::equals), Application.class, output)) {
             Patiently.await("the end of the application", Duration.ofMinutes(2), () -> !application.isAlive());
         }
 

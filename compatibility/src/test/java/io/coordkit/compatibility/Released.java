@@ -21,7 +21,10 @@ final class Released {
     /** The commit of the third release. */
     static final String THIRD = "e350e18e";
 
-    static final String LAST = THIRD;
+    /** The commit of the fourth release. */
+    static final String FOURTH = "5277d40a";
+
+    static final String LAST = FOURTH;
 
     static final List<String> ALL = List.of(FIRST, SECOND, THIRD);
 
