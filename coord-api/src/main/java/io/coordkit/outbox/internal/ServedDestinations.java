@@ -5,6 +5,7 @@ import io.coordkit.internal.LogContext;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.Throttle;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.ParticipantBusyException;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +77,8 @@ public final class ServedDestinations {
         }
         if (earlier == null) {
             boolean isRepeat = message.attempt() > 1;
-            var unused = threads.call(
-                            message.destination(), isRepeat, () -> context.call(() -> deliver(target, message)))
+            Supplier<Message> delivery = () -> BudgetPlace.serve(message.destination(), () -> deliver(target, message));
+            var unused = threads.call(message.destination(), isRepeat, () -> context.call(delivery))
                     .whenComplete((delivered, failure) -> end(key, message, failure));
         } else {
             dismiss(earlier, message);

@@ -4,6 +4,7 @@ import io.coordkit.internal.CallLimit;
 import io.coordkit.internal.FairShares;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.budget.Nesting;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler.Scheduled;
@@ -55,6 +56,7 @@ final class BranchCaller {
      * after that. A try that waits too long is refused as busy.
      *
      * @param context the transaction and its trace, which the endpoint passes on
+     * @param nesting the step that runs the transaction. Its calls do not queue behind those that wait for its place
      * @param wanted asked right before the call; if it returns false, the call is skipped
      */
     CompletionStage<BranchReply> call(
@@ -63,6 +65,7 @@ final class BranchCaller {
             int attempt,
             Duration timeout,
             LogContext context,
+            Nesting nesting,
             BooleanSupplier wanted) {
         CompletableFuture<BranchReply> answer = new CompletableFuture<>();
         AtomicBoolean called = new AtomicBoolean();
@@ -71,7 +74,8 @@ final class BranchCaller {
             try {
                 if (!answer.isDone() && wanted.getAsBoolean()) {
                     called.set(true);
-                    reply = context.call(() -> CallLimit.announce(timeout, () -> deliver(endpoint, call, answer)));
+                    reply = context.call(() ->
+                            CallLimit.announce(timeout, () -> nesting.call(() -> deliver(endpoint, call, answer))));
                 } else {
                     answer.completeExceptionally(new CancellationException("the call is not needed any more"));
                 }
@@ -79,7 +83,7 @@ final class BranchCaller {
                 releaseAfter(answer, reply, permit);
             }
         };
-        Object kind = List.of(call.operation(), attempt == 1);
+        Object kind = List.of(call.operation(), attempt == 1, nesting.depth());
         FairShares shares =
                 permits.computeIfAbsent(call.participant(), any -> new FairShares(limit, threads.scheduler()));
         // Repeated calls come from the timer's thread, which must not be kept busy.

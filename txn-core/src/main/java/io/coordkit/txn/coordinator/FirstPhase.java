@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogContext;
+import io.coordkit.internal.budget.Nesting;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.coordinator.MissingVote.Reason;
@@ -45,6 +46,7 @@ final class FirstPhase {
 
     private final String gid;
     private final LogContext context;
+    private final Nesting nesting = Nesting.current();
     private final TxnOrigin origin;
     private final long endNanos;
     private final List<Operation> rounds;
@@ -226,7 +228,7 @@ final class FirstPhase {
             BranchCall call = new BranchCall(
                     gid, branch.id(), branch.participant(), operation, attempt, origin, branch.payload(), "");
             runtime.caller()
-                    .call(endpoint, call, attempt, timeout, context, () -> begins(attempt))
+                    .call(endpoint, call, attempt, timeout, context, nesting, () -> begins(attempt))
                     .whenComplete((reply, failure) -> context.run(() -> answered(attempt, reply, failure)));
         }
 

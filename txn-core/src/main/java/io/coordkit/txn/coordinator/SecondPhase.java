@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.Runbook;
+import io.coordkit.internal.budget.Nesting;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.internal.BranchIdentity;
@@ -45,6 +46,7 @@ final class SecondPhase {
 
     private final TxnRecord transaction;
     private final LogContext context;
+    private final Nesting nesting = Nesting.current();
     private final CoordinatorRuntime runtime;
     private final Runnable acknowledged;
     private final Runnable lost;
@@ -121,7 +123,7 @@ final class SecondPhase {
                 branch.payload(),
                 transaction.reason());
         runtime.caller()
-                .call(endpoint, call, attempt, runtime.callTimeout(), context, () -> !stopped)
+                .call(endpoint, call, attempt, runtime.callTimeout(), context, nesting, () -> !stopped)
                 .whenComplete((reply, failure) -> context.run(() -> answered(branch, attempt, reply, failure)));
     }
 

@@ -3,12 +3,16 @@ package io.coordkit.txn.outbox;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetShare;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.outbox.Destination;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Calls one destination, on threads that no other destination uses. Thread-safe. */
@@ -19,6 +23,8 @@ final class DestinationCalls {
     private final SenderParts parts;
     private final DeliveryFailureReports reports;
     private final SharedPool pool;
+    private final ConnectionBudget budget;
+    private final Map<AttemptKind, BudgetShare> shares = new ConcurrentHashMap<>();
     private final Map<AttemptKind, AtomicInteger> tasks = new ConcurrentHashMap<>();
 
     DestinationCalls(String name, Destination destination, SenderParts parts) {
@@ -26,6 +32,7 @@ final class DestinationCalls {
         this.reports = new DeliveryFailureReports(name, parts);
         this.target = new DeliveryAttempt.Target(name, destination, parts, reports);
         this.concurrency = parts.concurrency().apply(destination);
+        this.budget = parts.budgetOf(destination);
         this.pool = new SharedPool(parts.threads(), "coordkit-outbox-" + name + "-call", concurrency);
     }
 
@@ -84,17 +91,24 @@ final class DestinationCalls {
         if (answered != null) {
             answered.finish();
         }
-        while (parts.isRunning()) {
-            StoredMessage next = batch.begin(System.nanoTime(), parts.lease());
-            if (next == null) {
-                break;
+        BudgetShare share = shares.computeIfAbsent(batch.attempt(), any -> BudgetShare.forDeliveries());
+        BooleanSupplier hasNext = () -> parts.isRunning() && batch.hasNext(System.nanoTime(), parts.lease());
+        while (hasNext.getAsBoolean()) {
+            try (BudgetPlace place = budget.take(share, 0, hasNext).orElse(null)) {
+                if (place == null) {
+                    break;
+                }
+                StoredMessage next = batch.begin(System.nanoTime(), parts.lease());
+                if (next == null) {
+                    break;
+                }
+                DeliveryAttempt delivery = new DeliveryAttempt(target, batch, next);
+                if (!place.run(delivery::call)) {
+                    batch.leaveThread();
+                    return Optional.of(delivery);
+                }
+                delivery.finish();
             }
-            DeliveryAttempt delivery = new DeliveryAttempt(target, batch, next);
-            if (!delivery.call()) {
-                batch.leaveThread();
-                return Optional.of(delivery);
-            }
-            delivery.finish();
         }
         return Optional.empty();
     }

@@ -46,13 +46,18 @@ final class MessageBatch {
         return messages.get(0).attempt();
     }
 
-    /** Returns the message that this thread must deliver now. Null if the batch has ended. */
-    synchronized @Nullable StoredMessage begin(long now, Duration lease) {
+    /** Whether a further message may be delivered. If not, the batch has ended. */
+    synchronized boolean hasNext(long now, Duration lease) {
         hasEnded |= isLast
                 || delivered == messages.size()
                 || now - leaseBegan >= lease.toNanos()
                 || (delivered > 0 && now - claimed >= TURN);
-        if (hasEnded) {
+        return !hasEnded;
+    }
+
+    /** Returns the message that this thread must deliver now. Null if the batch has ended. */
+    synchronized @Nullable StoredMessage begin(long now, Duration lease) {
+        if (!hasNext(now, lease)) {
             return null;
         }
         caller = Thread.currentThread();

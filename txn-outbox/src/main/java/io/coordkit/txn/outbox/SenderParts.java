@@ -6,8 +6,11 @@ import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
+import io.coordkit.outbox.internal.RemoteDestination;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -23,7 +26,15 @@ record SenderParts(
         DeliveryTimeLimits timeLimits,
         Backoff retry,
         Function<Destination, ShareLimit> concurrency,
+        ConnectionBudget budget,
         CrashSuspects suspects) {
+
+    /** Only a function of the application can hold a connection of the pool. */
+    ConnectionBudget budgetOf(Destination destination) {
+        return destination instanceof AsyncDestination || destination instanceof RemoteDestination
+                ? ConnectionBudget.NONE
+                : budget;
+    }
 
     /** Whether deliveries may begin. */
     boolean isRunning() {

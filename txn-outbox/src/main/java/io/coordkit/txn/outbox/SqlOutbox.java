@@ -5,6 +5,7 @@ import io.coordkit.internal.Backoff;
 import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
@@ -59,9 +60,6 @@ public final class SqlOutbox {
         private static final int MOST_THREADS = 256;
         private static final int USUAL_THREADS = 8;
         private static final int ASYNC_THREADS = 3;
-
-        /** Two spare connections, one for a repeat, and one for the application. */
-        private static final int OTHER_CONNECTIONS = 4;
 
         private final DataSource source;
         private Optional<String> schema = Optional.empty();
@@ -132,7 +130,7 @@ public final class SqlOutbox {
          * attempts and repeats each leave an eighth to the other kind, and at least one call. With 2, only one
          * repeat runs.
          *
-         * <p>By default, there are 8 calls, or fewer for a function if the pool has fewer than 12 connections. While
+         * <p>By default, there are up to 8 calls. A function shares the pool's budget with all other parts. While
          * calls hang outside the database, up to 128 first attempts and 128 repeats run. An {@link AsyncDestination}
          * gets 3 calls, and the messages that only wait for its acknowledgement do not count.
          *
@@ -191,6 +189,7 @@ public final class SqlOutbox {
                     new DeliveryTimeLimits(callTimeout),
                     Backoff.forFailures(retryFirst, retryMax),
                     destination -> chosen.orElseGet(() -> defaultConcurrency(destination, executor)),
+                    chosen.isEmpty() ? executor.budget() : ConnectionBudget.NONE,
                     new CrashSuspects());
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
@@ -213,9 +212,7 @@ public final class SqlOutbox {
             if (destination instanceof RemoteDestination) {
                 return ShareLimit.growing(USUAL_THREADS, () -> 0);
             }
-            int connections = executor.poolSize()
-                    .map(size -> Math.max((size + 1) / 2, size - OTHER_CONNECTIONS))
-                    .orElse(USUAL_THREADS);
+            int connections = executor.budget().limits().usual();
             return ShareLimit.growing(Math.min(USUAL_THREADS, connections), executor::connectionsInUse);
         }
 

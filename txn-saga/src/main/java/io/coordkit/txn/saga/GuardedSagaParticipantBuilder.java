@@ -5,6 +5,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.jdbc.internal.SqlClient;
@@ -98,9 +99,13 @@ public final class GuardedSagaParticipantBuilder {
         SqlExecutor database = runner.executor();
         SagaGuardTable table = new SagaGuardTable(found.dialect(), found.table(), logic.name());
         SagaGuard guard = new SagaGuard(table, runner, logic, retention);
-        ShareLimit limit = threads.orElseGet(() -> ParticipantWorkers.limitOn(database));
+        ConnectionBudget budget = threads.isEmpty() ? database.budget() : ConnectionBudget.NONE;
+        ShareLimit limit = threads.orElseGet(() -> ParticipantWorkers.limitOn(budget));
         ParticipantWorkers workers = new ParticipantWorkers(
-                logic.name(), () -> new SharedPool(client.threads(), "coordkit-saga-participant", limit), true);
+                logic.name(),
+                () -> new SharedPool(client.threads(), "coordkit-saga-participant", limit),
+                () -> budget,
+                true);
         SagaGuardPurge purge = new SagaGuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.core.RetrySchedule;
 import java.time.Duration;
@@ -16,6 +17,7 @@ record SagaOptions(
         Duration retention,
         RetrySchedule retry,
         int maxAttempts,
+        ConnectionBudget budget,
         ShareLimit localSteps,
         ShareLimit remoteSteps,
         ShareLimit outsideSteps,

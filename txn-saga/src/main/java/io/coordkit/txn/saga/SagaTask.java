@@ -3,10 +3,12 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
+import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -148,9 +150,19 @@ final class SagaTask {
                         && !hasJustBegun
                         && row.writtenAfter.plus(FRESH).isBefore(Instant.now()));
         hasJustBegun = mustBegin;
-        return mustBegin
-                ? engine.store(new SagaChange(row).begin())
-                : new StepAttempt<>(engine, plan.saga(), row).run();
+        return mustBegin ? engine.store(new SagaChange(row).begin()) : attempt(row);
+    }
+
+    private Optional<SagaChange> attempt(SagaRow row) {
+        StepAttempt<?> attempt = new StepAttempt<>(engine, plan.saga(), row);
+        if (row.current().kind() != StepList.Kind.LOCAL) {
+            return attempt.run();
+        }
+        BooleanSupplier isWanted = () -> engine.isRunning() && !row.isOverdue();
+        try (BudgetPlace place =
+                engine.options.budget().take(pool.connections, 0, isWanted).orElse(null)) {
+            return place != null ? place.run(attempt::run) : engine.store(new SagaChange(row).release(Duration.ZERO));
+        }
     }
 
     /** Gives up the task's place. Call this only for a task that was not started. */

@@ -3,6 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.Coordkit;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;
@@ -127,8 +128,8 @@ public final class SqlSagas {
         }
 
         /**
-         * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. The default is 8,
-         * or half of the pool if that is less. The defaults grow while calls hang; see {@code docs/production/overload.md}.
+         * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. By default, up to 8
+         * run, within the budget that all parts on the pool share; see {@code docs/production/overload.md}.
          */
         public Builder threads(int count) {
             threads = Optional.of(within("threads", count, 1, MAX_THREADS));
@@ -153,6 +154,8 @@ public final class SqlSagas {
 
         Sagas open(ApplicationFramework framework, Runnable afterClose) {
             SagaStore store = SagaStore.open(source, schema, true);
+            ConnectionBudget budget = threads.isEmpty() ? store.executor().budget() : ConnectionBudget.NONE;
+            int usual = Math.min(DEFAULT_THREADS, budget.limits().usual());
             SagaOptions options = new SagaOptions(
                     Map.copyOf(participants),
                     lease,
@@ -161,21 +164,14 @@ public final class SqlSagas {
                     retention,
                     retry,
                     maxAttempts,
-                    threads.map(ShareLimit::exactly).orElseGet(() -> ShareLimit.withExtras(defaultThreads(store))),
+                    budget,
+                    threads.map(ShareLimit::exactly).orElseGet(() -> ShareLimit.withExtras(usual)),
                     permits.orElseGet(() -> ShareLimit.withExtras(DEFAULT_PERMITS)),
                     permits.orElseGet(() -> ShareLimit.growing(DEFAULT_PERMITS, store.executor()::connectionsInUse)),
                     framework);
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
             return new StandardSagas(engine, afterClose);
-        }
-
-        /** Slow steps must not take the connections that the application and the renewals of the lease need. */
-        private static int defaultThreads(SagaStore store) {
-            return store.executor()
-                    .poolSize()
-                    .map(size -> Math.max(1, Math.min(DEFAULT_THREADS, size / 2)))
-                    .orElse(DEFAULT_THREADS);
         }
 
         /**

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.budget.BudgetShare;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -13,6 +14,9 @@ final class StepPool {
 
     /** Kept for sagas from the database, which new sagas would otherwise overtake for as long as the load lasts. */
     private static final int RESERVED_PER_THREAD = 2;
+
+    /** Only a local step uses it. */
+    final BudgetShare connections = BudgetShare.forSteps();
 
     private final SharedPool executor;
     private final int threads;

@@ -4,6 +4,7 @@ import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.CancellableStages;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.budget.Nesting;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.time.Scheduler;
@@ -73,9 +74,8 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     /**
      * Returns a builder for a participant with a typed request and result. The participant has the name of its type.
      *
-     * @param dataSource a pool with as many connections as the participant has threads. Callers that hold a connection
-     *     while they wait for a transaction could use up the pool. So the participant keeps a spare connection of a
-     *     large pool; see {@code docs/production/databases.md}. Do not share other pools with such callers
+     * @param dataSource a pool, which the application and other parts may share; see {@code
+     *     docs/production/databases.md}
      */
     public static <Q, R> GuardedParticipantBuilder<Q> on(
             DataSource dataSource, ParticipantType<Q, R> type, TccSteps<Q, R> steps) {
@@ -158,9 +158,10 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     private CompletableFuture<TryReply> answer(BranchCall call) {
         LogContext context = LogContext.here(call.gid());
         WorkGate gate = workers.gateFor(call);
+        Nesting nesting = Nesting.current();
         return locks == null || call.operation() != Operation.TRY
                 ? answer(gate, call, context, null)
-                : locks.around(call, holds -> answer(gate, call, context, holds));
+                : locks.around(call, holds -> nesting.call(() -> answer(gate, call, context, holds)));
     }
 
     private CompletableFuture<TryReply> answer(

@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
@@ -85,7 +86,7 @@ public final class GuardedParticipantBuilder<P> {
 
     /**
      * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
-     * as busy. The default depends on the pool, and on calls that hang; see {@code
+     * as busy. By default, steps share the pool's budget with all other parts; see {@code
      * docs/production/overload.md}.
      *
      * @param newThreads 1 or greater
@@ -200,11 +201,12 @@ public final class GuardedParticipantBuilder<P> {
         SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
         Optional<ShareLimit> chosen = threads;
         Supplier<ShareLimit> limit = () -> chosen.orElseGet(() -> opener.runsInTransaction()
-                ? ParticipantWorkers.limitOn(database)
+                ? ParticipantWorkers.limitOn(database.budget())
                 : ShareLimit.growing(ParticipantWorkers.DEFAULT_THREADS, database::connectionsInUse));
         ParticipantWorkers workers = new ParticipantWorkers(
                 name,
                 () -> new SharedPool(client.threads(), "coordkit-participant", limit.get()),
+                () -> chosen.isEmpty() && opener.runsInTransaction() ? database.budget() : ConnectionBudget.NONE,
                 opener.runsInTransaction());
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
         ParticipantBranches branches;

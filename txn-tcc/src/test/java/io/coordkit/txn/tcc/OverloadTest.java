@@ -84,7 +84,7 @@ class OverloadTest {
             office.execute("CREATE TABLE stock AS SELECT 1000 AS n");
             office.begin().execute("UPDATE stock SET n = n + 1");
             orders = order(tcc, Duration.ofSeconds(10));
-            Patiently.await("tries wait for the row", SOON, () -> begun.size() >= poolSize - 3);
+            Patiently.await("tries wait for the row", SOON, () -> begun.size() >= poolSize / 2);
 
             assertCommits(tcc, MEMBERS);
             for (Future<Outcome<String>> order : orders) {
@@ -97,7 +97,9 @@ class OverloadTest {
                 "all are cancelled",
                 SOON.multipliedBy(4),
                 () -> tcc.unfinished(1).isEmpty());
-        assertThat(begun).as("the tries that had a thread, and the healthy one").hasSize(poolSize - 2);
+        assertThat(begun)
+                .as("the tries that had a connection, and the healthy one")
+                .hasSize(poolSize / 2 + 1);
         assertThat(IntStream.range(0, STUCK)
                         .mapToObj(
                                 i -> tcc.abortCause("stuck-" + i).orElseThrow().code()))

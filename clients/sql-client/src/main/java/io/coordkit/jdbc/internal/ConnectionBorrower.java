@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.budget.KitOnPool;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;
 import io.coordkit.internal.sql.StatementSetting;
@@ -39,19 +40,42 @@ final class ConnectionBorrower {
     private static final Logger log = LoggerFactory.getLogger(ConnectionBorrower.class);
 
     private final DataSource source;
+    private final KitOnPool kit;
     private final Threads threads = Threads.ofOpener();
     private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
     private final StatementWatchdog watchdog = new StatementWatchdog(threads);
     private volatile @Nullable Dialect dialect;
     private volatile @Nullable ServerTraits traits;
-    private volatile Optional<KnownPool> pool = Optional.empty();
+    private volatile Optional<PoolAccount> account = Optional.empty();
     private volatile boolean mayBeReadOnly;
 
     /** True until the first connection shows that the pool has a higher isolation level. */
     private volatile boolean mayReadUncommitted = true;
 
     ConnectionBorrower(DataSource source) {
+        this(source, new KitOnPool(0));
+    }
+
+    ConnectionBorrower(DataSource source, KitOnPool kit) {
         this.source = source;
+        this.kit = kit;
+    }
+
+    KitOnPool kit() {
+        return kit;
+    }
+
+    /** The spare connection for statements that another client keeps, if this one may use it too. */
+    @Nullable
+    SpareConnection spareOfOthers() {
+        SpareKeeper keeper = SpareConnections.forStatements(source, kit).orElse(null);
+        if (keeper == null) {
+            return null;
+        }
+        if (account.isEmpty()) { // the first connection may not come from the data source
+            account = Optional.of(PoolAccount.of(keeper.pool()));
+        }
+        return keeper.spare();
     }
 
     DataSource source() {
@@ -71,7 +95,11 @@ final class ConnectionBorrower {
 
     /** The application's pool; empty if it is unknown, or before the first connection. */
     Optional<KnownPool> knownPool() {
-        return pool;
+        return account.map(known -> known.pool);
+    }
+
+    Optional<PoolAccount> account() {
+        return account;
     }
 
     /**
@@ -143,8 +171,8 @@ final class ConnectionBorrower {
         }
         // A thread that waits inside the pool cannot take the spare connection. But asking on another thread each time
         // would cost a third of the throughput of locks.
-        boolean mayAskItself =
-                spare == null || (!spareFirst && pool.filter(KnownPool::hasIdle).isPresent());
+        boolean mayAskItself = spare == null
+                || (!spareFirst && knownPool().filter(KnownPool::hasIdle).isPresent());
         if (source instanceof OwnSource || (mayAskItself && threads.ownsCurrentThread())) {
             return fromSource();
         }
@@ -178,7 +206,8 @@ final class ConnectionBorrower {
             throw new NoConnectionException(e);
         }
         if (dialect == null && !(source instanceof OwnSource)) {
-            pool = KnownPool.of(source); // on this thread, because a router unwraps to the pool of the thread's tenant
+            // On this thread, because a router unwraps to the pool of the thread's tenant.
+            account = KnownPool.of(source, kit.poolSize()).map(PoolAccount::of);
         }
         return borrowed;
     }
@@ -235,7 +264,7 @@ final class ConnectionBorrower {
                 own.evict(borrowed.connection(), !isBroken);
             } else if (!isBroken && !mayBeReadOnly) {
                 mayBeReadOnly = true;
-            } else if (isBroken || pool.filter(KnownPool::noticesAborts).isPresent()) {
+            } else if (isBroken || knownPool().filter(KnownPool::noticesAborts).isPresent()) {
                 borrowed.abort();
             }
         } catch (RuntimeException e) { // of the pool

@@ -7,13 +7,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * An application's pool whose size and load can be read. JDBC has no methods for that, so each kind of pool is called
- * through its own public methods. Thread-safe.
+ * through its own public methods. For any other pool, the user can set the size, and the load is unknown. Thread-safe.
  */
 final class KnownPool {
     private static final Logger log = LoggerFactory.getLogger(KnownPool.class);
@@ -65,24 +66,38 @@ final class KnownPool {
                     "isClosed",
                     true));
 
+    private static final Kind OTHER = new Kind("", "", "", "", "", "", "", false);
+
     private final Kind kind;
     private final DriverTypes.Unwrapped pool;
-    private final Method size;
-    private final Object load;
-    private final Method active;
-    private final Method idle;
+    private final IntSupplier size;
+    private final IntSupplier active;
+    private final IntSupplier idle;
 
     private KnownPool(Kind kind, DriverTypes.Unwrapped pool) throws ReflectiveOperationException {
         this.kind = kind;
         this.pool = pool;
-        this.size = pool.type().getMethod(kind.size());
-        this.load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
-        this.active = load.getClass().getMethod(kind.active());
-        this.idle = load.getClass().getMethod(kind.idle());
+        this.size = getter(pool.type().getMethod(kind.size()), pool.target());
+        Object load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
+        this.active = getter(load.getClass().getMethod(kind.active()), load);
+        this.idle = getter(load.getClass().getMethod(kind.idle()), load);
+    }
+
+    private KnownPool(DataSource source, int setSize) {
+        this.kind = OTHER;
+        this.pool = new DriverTypes.Unwrapped(DataSource.class, source);
+        this.size = () -> setSize;
+        this.active = () -> 0;
+        this.idle = () -> 0;
+    }
+
+    /** As {@link #of(DataSource)}, with the user's setting for other pools; 0 if there is none. */
+    static Optional<KnownPool> of(DataSource source, int setSize) {
+        return of(source).or(() -> setSize > 0 ? Optional.of(new KnownPool(source, setSize)) : Optional.empty());
     }
 
     /** Returns the pool that the data source is or wraps. Call this after the pool has lent its first connection. */
-    static Optional<KnownPool> of(DataSource source) {
+    private static Optional<KnownPool> of(DataSource source) {
         try {
             for (Kind kind : KINDS) {
                 Optional<DriverTypes.Unwrapped> pool = DriverTypes.unwrap(source, kind.type());
@@ -112,13 +127,13 @@ final class KnownPool {
 
     /** The greatest number of connections; 0 if that is unknown or unlimited. */
     int size() {
-        return Math.max(0, number(size, pool.target()));
+        return Math.max(0, size.getAsInt());
     }
 
     /** Whether a borrower would have to wait. */
     boolean isExhausted() {
-        int size = size();
-        return size > 0 && number(active, load) >= size;
+        int most = size();
+        return most > 0 && inUse() >= most;
     }
 
     /** After this time, the pool reports a borrowed connection as a leak. Empty if it does not, or does not tell. */
@@ -134,12 +149,12 @@ final class KnownPool {
 
     /** Whether a borrower would get a connection at once. A pool that is still growing may give it to a caller. */
     boolean hasIdle() {
-        return number(idle, load) > 0;
+        return idle.getAsInt() > 0;
     }
 
     /** The number of connections that are borrowed. */
     int inUse() {
-        return number(active, load);
+        return active.getAsInt();
     }
 
     /** The schema that the pool is told to set on its connections. */
@@ -159,11 +174,13 @@ final class KnownPool {
         }
     }
 
-    private static int number(Method method, Object target) {
-        try {
-            return (Integer) method.invoke(target);
-        } catch (ReflectiveOperationException e) {
-            return 0;
-        }
+    private static IntSupplier getter(Method method, Object target) {
+        return () -> {
+            try {
+                return (Integer) method.invoke(target);
+            } catch (ReflectiveOperationException e) {
+                return 0;
+            }
+        };
     }
 }

@@ -1,9 +1,10 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.Threads;
-import java.util.ArrayList;
+import io.coordkit.internal.budget.KitOnPool;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
@@ -14,45 +15,50 @@ import javax.sql.DataSource;
 final class SpareConnections {
     private static final int LEAST_LEFT = 4;
 
-    /** Guarded by itself. */
-    private static final List<Entry> ALL = new ArrayList<>();
+    /** Changed only under its own monitor. */
+    private static final List<Entry> ALL = new CopyOnWriteArrayList<>();
 
     private SpareConnections() {}
 
     private static final class Entry {
-        final Object pool;
-        final Object key;
+        final DataSource source;
+        final KitOnPool kit;
+        final KnownPool pool;
+        final SqlExecutor.Use use;
         final SpareKeeper keeper;
         int users;
 
-        Entry(DataSource source, KnownPool pool, Object key, Threads threads) {
-            this.pool = pool.identity();
-            this.key = key;
-            this.keeper = new SpareKeeper(source, pool, threads, () -> remove(this));
+        Entry(ConnectionBorrower first, KnownPool pool, SqlExecutor.Use use) {
+            this.source = first.source();
+            this.kit = first.kit();
+            this.pool = pool;
+            this.use = use;
+            this.keeper = new SpareKeeper(source, pool, first.threads(), () -> remove(this));
+        }
+
+        /** A wrapper may have prepared the connection for the tenant of one kit. */
+        boolean serves(DataSource otherSource, KitOnPool otherKit, SqlExecutor.Use otherUse) {
+            return use == otherUse
+                    && use != SqlExecutor.Use.RENEWALS
+                    && source == otherSource
+                    && (kit == otherKit || pool.isExactly(source));
         }
     }
 
     /** @param release ends this use of the spare connection; call it once */
     record Share(SpareConnection spare, Runnable release) {}
 
-    /**
-     * Starts to use a spare connection of the pool.
-     *
-     * @param key users with equal keys share one connection
-     * @return empty if the pool is too small for another one
-     */
-    static Optional<Share> join(DataSource source, KnownPool pool, Object key, Threads threads) {
+    /** Starts to use a spare connection of the pool. Empty if the pool is too small for another one. */
+    static Optional<Share> join(ConnectionBorrower client, KnownPool pool, SqlExecutor.Use use) {
         int size = pool.size();
         Entry entry;
         synchronized (ALL) {
-            List<Entry> ofPool =
-                    ALL.stream().filter(each -> each.pool == pool.identity()).toList();
             Optional<Entry> shared =
-                    ofPool.stream().filter(each -> each.key.equals(key)).findFirst();
-            if (shared.isEmpty() && size - ofPool.size() - 1 < Math.max(LEAST_LEFT, (size + 1) / 2)) {
+                    find(client.source(), client.kit(), use).filter(each -> each.pool.identity() == pool.identity());
+            if (shared.isEmpty() && uses(pool).count() >= mostOf(size)) {
                 return Optional.empty();
             }
-            entry = shared.orElseGet(() -> new Entry(source, pool, key, threads));
+            entry = shared.orElseGet(() -> new Entry(client, pool, use));
             if (entry.users++ == 0) {
                 ALL.add(entry);
                 entry.keeper.start();
@@ -60,6 +66,27 @@ final class SpareConnections {
         }
         entry.keeper.awaitFirst();
         return Optional.of(new Share(entry.keeper.spare(), () -> leave(entry)));
+    }
+
+    /** How many connections Coordkit may keep of a pool of this size. */
+    static int mostOf(int size) {
+        return size - Math.max(LEAST_LEFT, (size + 1) / 2);
+    }
+
+    /** Finds the spare connection for statements without joining it, so it may end at any time. */
+    static Optional<SpareKeeper> forStatements(DataSource source, KitOnPool kit) {
+        return find(source, kit, SqlExecutor.Use.STATEMENTS).map(entry -> entry.keeper);
+    }
+
+    private static Optional<Entry> find(DataSource source, KitOnPool kit, SqlExecutor.Use use) {
+        return ALL.stream().filter(each -> each.serves(source, kit, use)).findFirst();
+    }
+
+    /** The use of each spare connection of the pool. */
+    static Stream<SqlExecutor.Use> uses(KnownPool pool) {
+        return ALL.stream()
+                .filter(each -> each.pool.identity() == pool.identity())
+                .map(each -> each.use);
     }
 
     private static void leave(Entry entry) {

@@ -40,17 +40,27 @@ final class SpareKeeper {
         return spare;
     }
 
+    KnownPool pool() {
+        return pool;
+    }
+
     void start() {
         loop.start();
     }
 
-    /** Waits a moment for the first connection, because callers may empty the pool right after the start. */
+    /**
+     * Waits a moment for the first connection, because callers may empty the pool right after the start. If they
+     * already have, they may be waiting for this start.
+     */
     void awaitFirst() {
-        try {
-            Uninterruptibly.get(firstAttempt, PAUSE.multipliedBy(2));
-        } catch (ExecutionException | TimeoutException e) {
-            log.debug("The pool has no spare connection yet");
-        }
+        long end = System.nanoTime() + PAUSE.multipliedBy(2).toNanos();
+        do {
+            try {
+                Uninterruptibly.get(firstAttempt, PAUSE.dividedBy(20));
+            } catch (ExecutionException | TimeoutException e) {
+                log.trace("The pool has no spare connection yet");
+            }
+        } while (!firstAttempt.isDone() && !pool.isExhausted() && System.nanoTime() - end < 0);
     }
 
     private void keep(Runnable onEnd) {

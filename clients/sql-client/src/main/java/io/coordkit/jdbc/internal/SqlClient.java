@@ -67,7 +67,7 @@ public final class SqlClient {
         try {
             return AT_START.run(attempt -> {
                 try (SqlSession session = sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
-                        .hold()) {
+                        .holdBriefly()) {
                     return start(session, schema, start);
                 }
             });

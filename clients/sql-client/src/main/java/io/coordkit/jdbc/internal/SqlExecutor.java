@@ -2,12 +2,15 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,9 +142,15 @@ public final class SqlExecutor {
 
     private SqlSession open() throws SQLException {
         Reserved mine = reserved.get();
+        SpareConnection own = mine == null ? null : mine.spare();
+        // A part that opens while callers hold the pool has no spare connection yet.
+        boolean lacksSpare = use == Use.RENEWALS ? !isIndependent() : use == Use.STATEMENTS && own == null;
+        SpareConnection other = lacksSpare ? connections.spareOfOthers() : null;
         // The pool may be exhausted a moment later, and a renewal must not wait for it then.
-        boolean spareFirst = use == Use.RENEWALS || isPoolExhausted();
-        SqlSession session = connections.open(mine == null ? null : mine.spare(), spareFirst, limits);
+        boolean spareFirst = (use == Use.RENEWALS && other == null)
+                || isPoolExhausted()
+                || (use == Use.USER_CODE && BudgetPlace.needsSpareConnection());
+        SqlSession session = connections.open(other == null ? own : other, spareFirst, limits);
         keep(session);
         return session;
     }
@@ -151,7 +160,15 @@ public final class SqlExecutor {
      * reports failures to {@link SqlSession#failed}, and closes the session.
      */
     public SqlSession hold() throws SQLException {
-        SqlSession session = connections.open(null, false, limits);
+        return inAutoCommit(connections.open(null, false, limits));
+    }
+
+    /** As {@link #hold}, but the connection may be the spare one. */
+    SqlSession holdBriefly() throws SQLException {
+        return inAutoCommit(open());
+    }
+
+    private static SqlSession inAutoCommit(SqlSession session) throws SQLException {
         try {
             session.requireMode();
             return session;
@@ -177,9 +194,9 @@ public final class SqlExecutor {
         return connections.knownPool().filter(KnownPool::isExhausted).isPresent();
     }
 
-    /** The greatest number of connections of the application's pool; empty if that is unknown or unlimited. */
-    public Optional<Integer> poolSize() {
-        return connections.knownPool().map(KnownPool::size).filter(size -> size > 0);
+    /** The budget that all parts on the application's pool share. Call this after {@link SqlClient#start}. */
+    public ConnectionBudget budget() {
+        return connections.account().map(account -> account.budget).orElse(ConnectionBudget.NONE);
     }
 
     /** The number of connections that are borrowed from the application's pool; 0 if that is unknown. */
@@ -216,17 +233,22 @@ public final class SqlExecutor {
         }
     }
 
-    /** Clients share a connection only if no wrapper can have prepared it for one of them, such as for a tenant. */
     private Optional<Reserved> join(KnownPool pool) {
-        boolean isShared = use != Use.RENEWALS && pool.isExactly(connections.source());
-        return SpareConnections.join(connections.source(), pool, isShared ? use : this, connections.threads())
+        return SpareConnections.join(connections, pool, use)
                 .map(share -> new Reserved(share.spare(), share.release(), true));
     }
 
     private Optional<Reserved> withoutKeeper() {
         if (use == Use.RENEWALS) {
             SpareConnection own = new SpareConnection();
-            return Optional.of(new Reserved(own, own::close, false));
+            AtomicInteger kept =
+                    connections.account().map(account -> account.keptByRenewals).orElseGet(AtomicInteger::new);
+            kept.incrementAndGet();
+            Runnable release = () -> {
+                kept.decrementAndGet();
+                own.close();
+            };
+            return Optional.of(new Reserved(own, release, false));
         }
         log.info(
                 "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while they"

@@ -4,7 +4,10 @@ import io.coordkit.internal.FairShares;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
-import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetShare;
+import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.budget.Nesting;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
@@ -12,13 +15,14 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
@@ -30,39 +34,48 @@ public final class ParticipantWorkers {
     private static final Duration OUTSIDE_REPEAT_WAIT = Duration.ofSeconds(2);
 
     private final Supplier<SharedPool> opener;
+    private final Supplier<ConnectionBudget> budget;
     private final boolean callsLockTheirRow;
     private final WorkGate served;
     private final WorkGate ownTries;
     private final ConcurrentMap<Object, Job> jobs = new ConcurrentHashMap<>();
 
-    private @Nullable SharedPool threads;
+    private final Map<Object, BudgetShare> shares = new ConcurrentHashMap<>();
+
+    /** By the depth of the calls. Nested calls cannot use threads that wait for the places of their callers. */
+    private final Map<Integer, SharedPool> threads = new HashMap<>();
+
+    private boolean isClosed;
 
     /**
      * @param opener runs at the first call, because the size of a connection pool is unknown before the start
+     * @param budget gives each call its place
      * @param callsLockTheirRow whether a cancel would only wait for the running try of its branch
      */
-    public ParticipantWorkers(String participant, Supplier<SharedPool> opener, boolean callsLockTheirRow) {
+    public ParticipantWorkers(
+            String participant,
+            Supplier<SharedPool> opener,
+            Supplier<ConnectionBudget> budget,
+            boolean callsLockTheirRow) {
         this.opener = opener;
+        this.budget = budget;
         this.callsLockTheirRow = callsLockTheirRow;
         this.served = WorkGate.forStartedWork("Participant '" + participant + "'");
         this.ownTries = WorkGate.forCallers("Participant '" + participant + "'");
     }
 
-    /**
-     * The default for calls that hold a connection. Calls that wait for a locked row must leave some to other parts.
-     */
-    public static ShareLimit limitOn(SqlExecutor database) {
-        int room = database.poolSize()
-                .map(size -> Math.max(2, size - (size > 4 ? 2 : 1)))
-                .orElse(DEFAULT_THREADS);
-        return ShareLimit.exactly(Math.min(DEFAULT_THREADS, room));
+    /** The default for calls that hold a connection. More threads would only wait for the budget. */
+    public static ShareLimit limitOn(ConnectionBudget budget) {
+        return ShareLimit.exactly(
+                Math.max(2, Math.min(DEFAULT_THREADS, budget.limits().most())));
     }
 
-    private synchronized SharedPool threads() {
-        if (threads == null) {
-            threads = opener.get();
+    private synchronized SharedPool threads(int depth) {
+        SharedPool pool = threads.computeIfAbsent(budget.get().isLimited() ? depth : 0, any -> opener.get());
+        if (isClosed) {
+            pool.shutDown();
         }
-        return threads;
+        return pool;
     }
 
     /** The gate of all calls except the application's own tries. */
@@ -104,7 +117,7 @@ public final class ParticipantWorkers {
     private CompletableFuture<TryReply> answerOf(Job earlier) {
         CompletableFuture<TryReply> answer = earlier.answer.copy();
         if (!callsLockTheirRow) {
-            threads()
+            threads(0)
                     .after(
                             OUTSIDE_REPEAT_WAIT,
                             () -> answer.completeExceptionally(new ParticipantBusyException(
@@ -119,6 +132,8 @@ public final class ParticipantWorkers {
         private final Supplier<TryReply> work;
         private final CompletableFuture<TryReply> answer = new CompletableFuture<>();
         private final AtomicBoolean hasBegun = new AtomicBoolean();
+        private final int depth = Nesting.current().depth();
+        private final long arrived = System.nanoTime();
 
         Job(QueuedCall call, WorkGate.Pass pass, Supplier<TryReply> work) {
             this.call = call;
@@ -128,8 +143,38 @@ public final class ParticipantWorkers {
 
         void enqueue() {
             CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
-            var unused = hasTurn.whenComplete((mayRun, closed) -> end(() -> hasTurn.join() ? run() : call.turnAway()));
-            call.enqueue(threads(), call.kind(), hasTurn);
+            var unused = hasTurn.whenComplete((mayRun, closed) -> {
+                if (closed == null && mayRun) {
+                    runInBudget();
+                } else {
+                    end(() -> refuse(closed != null));
+                }
+            });
+            call.enqueue(threads(depth), call.kind(), hasTurn);
+        }
+
+        private void runInBudget() {
+            if (hasBegun.get()) {
+                return;
+            }
+            BudgetShare share = shares.computeIfAbsent(List.of(call.kind(), depth), any -> BudgetShare.forSteps());
+            try (BudgetPlace place =
+                    budget.get().take(share, depth, this::mayWait).orElse(null)) {
+                end(() -> place == null ? refuse(pass.isExpired()) : place.run(this::run));
+            }
+        }
+
+        private boolean mayWait() {
+            return !hasBegun.get()
+                    && !pass.isExpired()
+                    && System.nanoTime() - arrived < call.maxWait().toNanos();
+        }
+
+        private TryReply refuse(boolean isClosing) {
+            if (isClosing) {
+                throw call.closed();
+            }
+            return call.turnAway();
         }
 
         private TryReply run() {
@@ -171,6 +216,9 @@ public final class ParticipantWorkers {
     /** Closes as {@link WorkGate} describes. */
     public void close() {
         WorkGate.close(List.of(served, ownTries), WorkGate.GRACE);
-        threads().shutDown();
+        synchronized (this) {
+            isClosed = true;
+            threads.values().forEach(SharedPool::shutDown);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -62,7 +63,7 @@ public final class UserCodeRunner {
      * @param name names the transaction in messages
      */
     public <T extends @Nullable Object> T run(String name, Work<T> work) throws SQLException {
-        return new NewTransaction<>(this, name, work).run();
+        return BudgetPlace.<T>inTransaction(executor.budget(), new NewTransaction<>(this, name, work)::run);
     }
 
     /** The executor of the transactions, for statements that may use the same spare connection. */

@@ -1,0 +1,63 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.budget.PoolLoad;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * What all clients together take from one pool, through whichever wrappers. The list is static, because clients that
+ * share a pool may share nothing else. An account ends with its last client. Thread-safe.
+ */
+final class PoolAccount implements PoolLoad {
+    /** Guarded by itself. */
+    private static final List<WeakReference<PoolAccount>> ALL = new ArrayList<>();
+
+    final ConnectionBudget budget = new ConnectionBudget(this);
+
+    /** The connections that renewals keep although the pool is too small for {@link SpareConnections}. */
+    final AtomicInteger keptByRenewals = new AtomicInteger();
+
+    final KnownPool pool;
+
+    private PoolAccount(KnownPool pool) {
+        this.pool = pool;
+    }
+
+    static PoolAccount of(KnownPool pool) {
+        synchronized (ALL) {
+            ALL.removeIf(each -> each.refersTo(null));
+            for (WeakReference<PoolAccount> each : ALL) {
+                PoolAccount known = each.get();
+                if (known != null && known.pool.identity() == pool.identity() && known.size() == pool.size()) {
+                    return known;
+                }
+            }
+            PoolAccount added = new PoolAccount(pool);
+            ALL.add(new WeakReference<>(added));
+            return added;
+        }
+    }
+
+    @Override
+    public int size() {
+        return pool.size();
+    }
+
+    @Override
+    public int kept() {
+        return (int) SpareConnections.uses(pool).count() + keptByRenewals.get();
+    }
+
+    @Override
+    public boolean hasSpareForSteps() {
+        return SpareConnections.uses(pool).anyMatch(SqlExecutor.Use.USER_CODE::equals);
+    }
+
+    @Override
+    public int inUse() {
+        return pool.inUse();
+    }
+}

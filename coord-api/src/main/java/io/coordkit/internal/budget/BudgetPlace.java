@@ -1,0 +1,107 @@
+package io.coordkit.internal.budget;
+
+import io.coordkit.internal.FairShares;
+import io.coordkit.internal.WorkGate;
+import java.sql.SQLException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The right of one call to use a connection. One thread uses it, and the lock of its budget guards the fields. */
+public final class BudgetPlace implements AutoCloseable {
+    private static final ThreadLocal<@Nullable BudgetPlace> CURRENT = new ThreadLocal<>();
+
+    final BudgetShare share;
+    final int depth;
+    final Semaphore granted = new Semaphore(0);
+    private final ConnectionBudget budget;
+
+    /** Whether the call is known to hold a connection. */
+    boolean isHolding;
+
+    boolean isBeyondLimit;
+    long since;
+
+    /** The destination of a delivery from another service, whose pool is unknown until it begins a transaction. */
+    private @Nullable String served;
+
+    BudgetPlace(ConnectionBudget budget, BudgetShare share, int depth) {
+        this.budget = budget;
+        this.share = share;
+        this.depth = depth;
+        this.isHolding = !share.isOpaque;
+    }
+
+    /** Runs a delivery from another service. It takes a place only {@link #inTransaction}. */
+    public static <T> T serve(String destination, Supplier<T> delivery) {
+        BudgetPlace none = new BudgetPlace(ConnectionBudget.NONE, BudgetShare.forDeliveries(), 0);
+        none.served = destination;
+        return none.run(delivery);
+    }
+
+    /** Runs the call on this thread, and then frees the place. Calls that it makes are {@link Nesting nested}. */
+    public <T> T run(Supplier<T> call) {
+        Nesting inner = new Nesting(depth + 1);
+        try {
+            return asCurrent(() -> inner.call(call));
+        } finally {
+            inner.end();
+            close();
+        }
+    }
+
+    private <T extends @Nullable Object, E extends Exception> T asCurrent(WorkGate.Work<T, E> work) throws E {
+        BudgetPlace before = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return work.run();
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
+    /**
+     * Runs a transaction on the budget's pool. A delivery that has counted as an outside call first waits for a place.
+     * The application's own threads never wait.
+     */
+    public static <T extends @Nullable Object> T inTransaction(
+            ConnectionBudget budget, WorkGate.Work<T, SQLException> transaction) throws SQLException {
+        BudgetPlace place = CURRENT.get();
+        if (place != null && place.served != null) {
+            try (BudgetPlace own = new BudgetPlace(budget, budget.shareOfServed(place.served), 0)) {
+                return own.<T, SQLException>asCurrent(() -> own.<T>holding(transaction));
+            }
+        }
+        return place == null || place.budget != budget || place.isHolding
+                ? transaction.run()
+                : place.holding(transaction);
+    }
+
+    private <T extends @Nullable Object> T holding(WorkGate.Work<T, SQLException> transaction) throws SQLException {
+        try {
+            if (!budget.beginHolding(this)) {
+                throw new SQLException("Interrupted while waiting for a connection. Other steps and deliveries use all"
+                        + " that Coordkit may take from the pool. Look for a locked row, or enlarge the pool");
+            }
+            return transaction.run();
+        } finally {
+            budget.endHolding(this);
+        }
+    }
+
+    /** Whether this thread's call must prefer the spare connection, because the rest is the application's. */
+    public static boolean needsSpareConnection() {
+        BudgetPlace place = CURRENT.get();
+        return place != null && place.isBeyondLimit;
+    }
+
+    boolean isStalled(long now) {
+        return now - since >= FairShares.STALL.toNanos();
+    }
+
+    /** Frees the place. Idempotent. */
+    @Override
+    public void close() {
+        budget.leave(this);
+    }
+}

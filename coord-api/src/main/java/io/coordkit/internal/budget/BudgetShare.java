@@ -1,0 +1,58 @@
+package io.coordkit.internal.budget;
+
+/**
+ * One kind of work in one {@link ConnectionBudget}, whose lock guards all fields.
+ *
+ * <p>A step always holds a connection. A destination is <i>opaque</i>: it may borrow one unseen, or only call a mail
+ * server. Its calls count, until the pool has shown for about a second that they hold no connections.
+ */
+public final class BudgetShare {
+    private static final int SAMPLES_FOR_OUTSIDE = 10;
+
+    final boolean isOpaque;
+
+    /** The running calls that are known to hold a connection. */
+    int holding;
+
+    /** The other running calls. */
+    int unseen;
+
+    /** Orders the kinds by when they last got a place. */
+    long lastTurn;
+
+    private int samplesOutside;
+
+    private BudgetShare(boolean isOpaque) {
+        this.isOpaque = isOpaque;
+    }
+
+    public static BudgetShare forSteps() {
+        return new BudgetShare(false);
+    }
+
+    public static BudgetShare forDeliveries() {
+        return new BudgetShare(true);
+    }
+
+    boolean callsOutside() {
+        return samplesOutside >= SAMPLES_FOR_OUTSIDE;
+    }
+
+    /** The number of places that this kind uses. */
+    int used(BudgetLimits limits) {
+        return holding + (callsOutside() ? 0 : Math.min(unseen, limits.perKind()));
+    }
+
+    /**
+     * Compares the unseen calls with the pool. A quick call holds its connection only for a part of its time.
+     *
+     * @param unexplained the borrowed connections that are not known to be Coordkit's
+     * @param stalled how many of the unseen calls are stalled
+     */
+    void sample(int unexplained, long stalled) {
+        if (unseen > 0) {
+            int change = 2 * unexplained < unseen || unexplained < stalled ? 1 : -1;
+            samplesOutside = Math.max(0, Math.min(2 * SAMPLES_FOR_OUTSIDE, samplesOutside + change));
+        }
+    }
+}

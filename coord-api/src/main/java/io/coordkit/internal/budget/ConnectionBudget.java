@@ -1,0 +1,241 @@
+package io.coordkit.internal.budget;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how many connections of one pool the steps and deliveries of all parts use together. The application's own
+ * calls, outside calls and Coordkit's short statements take no place. Thread-safe.
+ *
+ * <p>A call asks for its place once it has a thread. So few calls wait here, and the long queues stay with {@link
+ * io.coordkit.internal.FairShares}. A free place goes to the kind that uses the fewest, within the {@link BudgetLimits}.
+ *
+ * <p>Two calls may pass these limits, and then prefer the spare connection. One is a {@link Nesting nested} call, if no
+ * other of its depth runs: the calls that have the places may all be waiting for it. The other is one step of a further
+ * kind, while all running steps are stalled.
+ */
+public final class ConnectionBudget {
+    /** Grants every place at once: for a pool of unknown size, and for a number of threads that the user has set. */
+    public static final ConnectionBudget NONE = new ConnectionBudget(null);
+
+    private static final Duration CHECK_EVERY = Duration.ofMillis(100);
+
+    private final @Nullable PoolLoad pool;
+
+    // All guarded by this.
+    private final List<BudgetPlace> waiting = new ArrayList<>();
+    private final Set<BudgetPlace> running = new HashSet<>();
+    private final Set<BudgetShare> active = new HashSet<>();
+    private final Map<String, BudgetShare> served = new HashMap<>();
+    private long turns;
+    private long lastSample = System.nanoTime();
+
+    public ConnectionBudget(@Nullable PoolLoad pool) {
+        this.pool = pool;
+    }
+
+    public boolean isLimited() {
+        return pool != null;
+    }
+
+    /** The limits at this moment. They shrink when a further part keeps a spare connection. */
+    public BudgetLimits limits() {
+        return pool == null ? BudgetLimits.NONE : BudgetLimits.of(pool);
+    }
+
+    /**
+     * Waits for a place. Empty if the call is no longer wanted, or if the thread is interrupted.
+     *
+     * @param depth see {@link Nesting#depth}
+     * @param isWanted is asked ten times a second during a wait, and at its end
+     */
+    public Optional<BudgetPlace> take(BudgetShare share, int depth, BooleanSupplier isWanted) {
+        BudgetPlace place = new BudgetPlace(this, share, depth);
+        return !isLimited() || await(place, isWanted) ? Optional.of(place) : Optional.empty();
+    }
+
+    private boolean await(BudgetPlace place, BooleanSupplier isWanted) {
+        boolean isGranted = false;
+        try {
+            synchronized (this) {
+                waiting.add(place);
+                grant();
+            }
+            isGranted = place.granted.tryAcquire();
+            while (!isGranted) {
+                boolean hasTurn = place.granted.tryAcquire(CHECK_EVERY.toNanos(), TimeUnit.NANOSECONDS);
+                if (!isWanted.getAsBoolean()) {
+                    break;
+                }
+                isGranted = hasTurn;
+                if (!hasTurn) {
+                    grant();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (!isGranted) {
+                leave(place);
+            }
+        }
+        return isGranted;
+    }
+
+    private synchronized void grant() {
+        if (pool == null || waiting.isEmpty()) {
+            return;
+        }
+        sample(pool);
+        BudgetLimits limits = limits();
+        Comparator<BudgetPlace> order = Comparator.<BudgetPlace>comparingInt(place -> place.share.used(limits))
+                .thenComparingLong(place -> place.share.lastTurn);
+        while (!waiting.isEmpty()) {
+            int used = active.stream().mapToInt(share -> share.used(limits)).sum();
+            BudgetPlace next = waiting.stream()
+                    .filter(place -> mayStart(place, used, limits))
+                    .min(order)
+                    .orElse(null);
+            if (next == null) {
+                return;
+            }
+            waiting.remove(next);
+            next.isBeyondLimit = next.isHolding && used >= limits.most();
+            next.since = System.nanoTime();
+            next.share.lastTurn = ++turns;
+            add(next);
+            next.granted.release();
+        }
+    }
+
+    private boolean mayStart(BudgetPlace place, int used, BudgetLimits limits) {
+        if (!place.isHolding && place.share.callsOutside()) {
+            return true;
+        }
+        boolean isNested = place.depth > 0;
+        if (isNested && running.stream().allMatch(each -> each.depth < place.depth)) {
+            return true;
+        }
+        int ofKind = place.share.used(limits);
+        if (ofKind > 0) {
+            return used < (isNested ? limits.most() : limits.usual()) && ofKind < limits.perKind();
+        }
+        return used < limits.most() || mayPassStalled(place, used, limits);
+    }
+
+    /** A single place would let one locked row stop everything, so it has this exception without a spare connection. */
+    private boolean mayPassStalled(BudgetPlace place, int used, BudgetLimits limits) {
+        long now = System.nanoTime();
+        if (limits.most() == 1) {
+            return used == 1 && running.stream().allMatch(each -> each.isStalled(now));
+        }
+        return !place.share.isOpaque
+                && pool != null
+                && pool.hasSpareForSteps()
+                && running.stream().allMatch(each -> !each.isHolding || (each.isStalled(now) && !each.isBeyondLimit));
+    }
+
+    private void sample(PoolLoad load) {
+        long now = System.nanoTime();
+        if (now - lastSample < CHECK_EVERY.toNanos()) {
+            return;
+        }
+        lastSample = now;
+        int holding = (int) running.stream()
+                .filter(each -> each.isHolding && !each.isBeyondLimit)
+                .count();
+        // In an exhausted pool, steps may still be waiting for their connections.
+        int inUse = load.inUse();
+        int unexplained = Math.max(0, inUse - load.kept() - (inUse < load.size() ? holding : 0));
+        for (BudgetShare share : active) {
+            share.sample(
+                    unexplained,
+                    running.stream()
+                            .filter(each -> each.share == share && !each.isHolding && each.isStalled(now))
+                            .count());
+        }
+    }
+
+    synchronized BudgetShare shareOfServed(String destination) {
+        return isLimited()
+                ? served.computeIfAbsent(destination, any -> BudgetShare.forDeliveries())
+                : BudgetShare.forDeliveries();
+    }
+
+    /** Notes that a delivery borrows a connection, and waits unless it has counted. False after an interrupt. */
+    boolean beginHolding(BudgetPlace place) {
+        if (!isLimited()) {
+            return true;
+        }
+        synchronized (this) {
+            BudgetShare share = place.share;
+            boolean hasCounted =
+                    remove(place) && !share.callsOutside() && share.holding + share.unseen < limits().perKind();
+            place.isHolding = true;
+            if (hasCounted) {
+                add(place);
+                return true;
+            }
+        }
+        return await(place, () -> true);
+    }
+
+    void endHolding(BudgetPlace place) {
+        if (isLimited()) {
+            synchronized (this) {
+                remove(place);
+                place.isHolding = false;
+                add(place);
+                grant();
+            }
+        }
+    }
+
+    void leave(BudgetPlace place) {
+        if (isLimited()) {
+            synchronized (this) {
+                if (remove(place) || waiting.remove(place)) {
+                    place.granted.drainPermits();
+                    grant();
+                }
+            }
+        }
+    }
+
+    private void add(BudgetPlace place) {
+        running.add(place);
+        count(place, 1);
+    }
+
+    private boolean remove(BudgetPlace place) {
+        boolean wasRunning = running.remove(place);
+        if (wasRunning) {
+            count(place, -1);
+        }
+        return wasRunning;
+    }
+
+    private void count(BudgetPlace place, int change) {
+        BudgetShare share = place.share;
+        if (place.isHolding) {
+            share.holding += change;
+        } else {
+            share.unseen += change;
+        }
+        if (share.holding + share.unseen == 0) {
+            active.remove(share);
+        } else {
+            active.add(share);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.coordkit.internal.budget;
+
+/** What a {@link ConnectionBudget} knows about its pool. The numbers may change. No method blocks. */
+public interface PoolLoad {
+    /** The greatest number of connections; 0 if that is unknown or unlimited. */
+    int size();
+
+    /** The number of spare connections that Coordkit keeps. */
+    int kept();
+
+    /** Whether one of them is for the application's code. */
+    boolean hasSpareForSteps();
+
+    /** The number of borrowed connections, with the spare ones; 0 if that is unknown. */
+    int inUse();
+}

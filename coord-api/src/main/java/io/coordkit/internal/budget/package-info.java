@@ -1,0 +1,5 @@
+/** Internal: how all parts on a connection pool share it. Applications should not use these classes. */
+@NullMarked
+package io.coordkit.internal.budget;
+
+import org.jspecify.annotations.NullMarked;
