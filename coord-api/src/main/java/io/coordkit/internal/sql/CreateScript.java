@@ -1,52 +1,77 @@
 package io.coordkit.internal.sql;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/**
- * The script that creates a table. It is a resource in the package of the class that uses the table, named
- * {@code <table>-postgresql.sql}, {@code <table>-mysql.sql} or {@code <table>-h2.sql}.
- *
- * @param owner a class in the package that contains the scripts
- */
-public record CreateScript(Dialect dialect, String table, Class<?> owner) {
-    /** Returns the script's statements, which call the table by the given name. */
+/** The statements of the {@link PartScripts} that create one table, and those that change it later. Immutable. */
+public final class CreateScript {
+    private final List<Addition> additions;
+    private final Addition creation;
+    private final boolean isOptional;
+
+    CreateScript(List<Addition> additions, boolean isOptional) {
+        this.additions = additions;
+        this.creation = additions.get(0);
+        this.isOptional = isOptional;
+    }
+
+    /** Whether a later script than the first creates the table. The part must then also work without it. */
+    public boolean isOptional() {
+        return isOptional;
+    }
+
+    /**
+     * Returns repeatable statements that create the table under the given name. They include the later changes, so a
+     * new table is never altered.
+     */
     public List<String> statements(String name) {
-        Pattern mention = Pattern.compile("(?i)\\b(TABLE|EXISTS|ON|INTO)(\\s+)" + Pattern.quote(table) + "\\b");
-        return Stream.of(text().split(";\\s*\\n", -1))
-                .filter(statement -> !statement.isBlank())
-                .map(statement -> mention.matcher(statement).replaceAll("$1$2" + Matcher.quoteReplacement(name)))
+        List<String> statements = new ArrayList<>(firstStatements(name));
+        Set<String> columns =
+                TableScript.parse(creation.text(), creation.table()).columns().keySet();
+        for (Addition change : changes()) {
+            if (change.kind() == Addition.Kind.COLUMN) {
+                if (!columns.contains(change.name())) {
+                    statements.set(0, TableScript.append(statements.get(0), change.declaration()));
+                }
+            } else if (change.text().contains(" IF NOT EXISTS ")) {
+                statements.add(renamed(change, name));
+            } else {
+                statements.set(0, TableScript.append(statements.get(0), "KEY " + change.declaration()));
+            }
+        }
+        return statements;
+    }
+
+    /** As {@link #statements}, without the later changes. */
+    List<String> firstStatements(String name) {
+        return additions.stream()
+                .filter(each -> each.script().equals(path()))
+                .map(each -> renamed(each, name))
                 .toList();
     }
 
+    /** The columns and indexes that later scripts add. */
+    List<Addition> changes() {
+        return additions.stream().filter(each -> !each.script().equals(path())).toList();
+    }
+
+    /** Returns the statement with another name for its table. */
+    static String renamed(Addition addition, String name) {
+        return addition.text()
+                .replaceAll(
+                        "(?i)\\b(TABLE|EXISTS|ON|INTO)(\\s+)" + Pattern.quote(addition.table()) + "\\b",
+                        "$1$2" + Matcher.quoteReplacement(name));
+    }
+
     TableScript parse() {
-        return TableScript.parse(text(), table);
+        return TableScript.parse(String.join(";\n", statements(creation.table())), creation.table());
     }
 
-    /** Tells an administrator where the script is, as a part of a sentence. */
-    String whereToFind() {
-        return "the script " + resource() + " from the JAR file with the class " + owner.getName();
-    }
-
-    private String resource() {
-        return table + "-" + dialect.kind().name().toLowerCase(Locale.ROOT) + ".sql";
-    }
-
-    private String text() {
-        try (InputStream in = owner.getResourceAsStream(resource())) {
-            if (in == null) {
-                throw new IllegalStateException("No resource " + resource() + " next to " + owner.getName());
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** The place on the class path of the script that creates the table. */
+    public String path() {
+        return creation.script();
     }
 }

@@ -257,6 +257,9 @@ public interface Dialect {
         }
     }
 
+    /** The names of the table's indexes. */
+    List<String> indexes(Statements sql, QualifiedTable table) throws SQLException;
+
     boolean isView(Statements sql, QualifiedTable table) throws SQLException;
 
     /** Returns a way in which the table is stored that could lose rows. */
@@ -295,7 +298,8 @@ public interface Dialect {
     String dropPrimaryKey(String key);
 
     /**
-     * Runs an {@code ALTER TABLE} that adds columns, in one atomic step. Waits at most 1 s for other transactions.
+     * Runs an {@code ALTER TABLE} that adds columns, or a {@code CREATE INDEX}, in one atomic step. Waits at most 1 s
+     * for other transactions.
      *
      * @throws SQLException also if the database cannot do that safely; the message then says what to do
      */

@@ -355,6 +355,15 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public List<String> indexes(Statements sql, QualifiedTable table) throws SQLException {
+        return sql.list(
+                row -> row.getString(1),
+                "SELECT INDEX_NAME FROM INFORMATION_SCHEMA.INDEXES" + OF_TABLE,
+                table.schema(),
+                spellings(table));
+    }
+
+    @Override
     public boolean isView(Statements sql, QualifiedTable table) throws SQLException {
         String query = "SELECT 1 FROM INFORMATION_SCHEMA.VIEWS" + OF_TABLE;
         return sql.first(row -> true, query, table.schema(), spellings(table)).isPresent();

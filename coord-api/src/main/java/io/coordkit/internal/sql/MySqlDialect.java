@@ -524,6 +524,14 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public List<String> indexes(Statements sql, QualifiedTable table) throws SQLException {
+        return sql.list(
+                row -> row.getString(1),
+                "SELECT index_name FROM information_schema.statistics" + OF_TABLE,
+                names(table));
+    }
+
+    @Override
     public boolean isView(Statements sql, QualifiedTable table) throws SQLException {
         return sql.first(row -> true, "SELECT 1 FROM information_schema.views" + OF_TABLE, names(table))
                 .isPresent();
@@ -595,9 +603,10 @@ enum MySqlDialect implements Dialect {
     @Override
     public void alterInPlace(Statements sql, String alter) throws SQLException {
         Duration limit = Duration.ofSeconds(1);
+        String algorithm = alter.startsWith("CREATE INDEX") ? " ALGORITHM = INPLACE" : ", ALGORITHM = INSTANT";
         // On MariaDB, a prepared branch without a connection holds only locks of InnoDB, which have their own limit.
         sql.with(
                 session("lock_wait_timeout", limit.toSeconds()),
-                () -> sql.with(limitLockWait(limit), () -> sql.update(alter + ", ALGORITHM = INSTANT")));
+                () -> sql.with(limitLockWait(limit), () -> sql.update(alter + algorithm)));
     }
 }

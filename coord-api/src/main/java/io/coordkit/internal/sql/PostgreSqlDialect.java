@@ -427,6 +427,14 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public List<String> indexes(Statements sql, QualifiedTable table) throws SQLException {
+        return sql.list(
+                row -> row.getString(1),
+                "SELECT relname FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indrelid = to_regclass(?)",
+                table.qualified());
+    }
+
+    @Override
     public boolean isView(Statements sql, QualifiedTable table) throws SQLException {
         return is(sql, table, "relkind = 'v'");
     }

@@ -5,7 +5,6 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -15,7 +14,7 @@ import java.util.stream.Stream;
  * Finds, creates and checks the tables of one client. The schemas in which it looks are fixed at the client's start. So
  * a connection with another schema never leads to other tables.
  *
- * <p>An administrator may apply the tables' scripts beforehand; see {@link CreateScript}. The account then only needs
+ * <p>An administrator may apply the tables' scripts beforehand; see {@link PartScripts}. The account then only needs
  * the rights to read and write. Thread-safe.
  */
 public final class TableCatalog {
@@ -77,6 +76,11 @@ public final class TableCatalog {
                 dialect, Stream.of(schemas.get(0), table.schema()).distinct().toList(), isChosen, ifMissing);
     }
 
+    /** Returns the tables in the schema of this table. */
+    public TableCatalog beside(QualifiedTable table) {
+        return new TableCatalog(dialect, List.of(table.schema()), isChosen, ifMissing);
+    }
+
     /**
      * Returns these tables for an operator's tool. {@link #ensure}, {@link #check} and {@link #create} then only require
      * that a table exists, so the account needs no right to write.
@@ -128,19 +132,40 @@ public final class TableCatalog {
 
     /**
      * Creates the table if it does not exist. Then checks that it matches its script, and that the account can write to
-     * it.
+     * it. Then adds what later scripts add, as far as that is safe and allowed.
      *
      * @param name the table's name in lower case
      * @param owner a class in the package that contains the scripts
      * @throws ConfigurationException if the table does not match, or if the account may not create it or write to it.
-     *     The message says what to do
+     *     The message says what to do. An {@linkplain CreateScript#isOptional optional} table is returned as unusable
+     *     instead
      */
-    public QualifiedTable ensure(Statements sql, String name, Class<?> owner) throws SQLException {
-        QualifiedTable table = create(sql, name, owner);
-        if (isInspected()) {
-            return table;
+    public TableState open(Statements sql, String name, Class<?> owner) throws SQLException {
+        CreateScript script = new PartScripts(dialect, owner).table(name);
+        QualifiedTable table = find(sql, name);
+        try {
+            if (!exists(sql, table)) {
+                define(sql, table, script);
+            }
+            if (isInspected()) {
+                return TableState.read(sql, table, owner);
+            }
+            requireMatch(sql, table, script);
+        } catch (ConfigurationException e) {
+            if (!script.isOptional()) {
+                throw e;
+            }
+            return TableState.unusable(sql, table, script, String.valueOf(e.getMessage()));
         }
-        CreateScript script = new CreateScript(dialect, name, owner);
+        return TableState.complete(sql, table, script);
+    }
+
+    /** As {@link #open}, for callers that need nothing from later scripts. */
+    public QualifiedTable ensure(Statements sql, String name, Class<?> owner) throws SQLException {
+        return open(sql, name, owner).table();
+    }
+
+    private void requireMatch(Statements sql, QualifiedTable table, CreateScript script) throws SQLException {
         try {
             TableCheck.require(sql, table, script);
         } catch (ConfigurationException difference) {
@@ -150,13 +175,12 @@ public final class TableCatalog {
             awaitCreation(sql, table, script);
             TableCheck.require(sql, table, script);
         }
-        return table;
     }
 
     /** The same statements on this connection have to wait for another connection that is creating the table. */
     private void awaitCreation(Statements sql, QualifiedTable table, CreateScript script) {
         try {
-            dialect.define(sql, script.statements(table.qualified()));
+            dialect.define(sql, script.firstStatements(table.qualified()));
         } catch (SQLException e) {
             // An account that may not create tables did not create this one a moment ago either.
         }
@@ -168,7 +192,7 @@ public final class TableCatalog {
             return create(sql, name, owner);
         }
         QualifiedTable table = find(sql, name);
-        TableCheck.require(sql, table, new CreateScript(dialect, name, owner));
+        TableCheck.require(sql, table, new PartScripts(dialect, owner).table(name));
         return table;
     }
 
@@ -181,9 +205,7 @@ public final class TableCatalog {
     public QualifiedTable create(Statements sql, String name, Class<?> owner) throws SQLException {
         QualifiedTable table = find(sql, name);
         if (!exists(sql, table)) {
-            CreateScript script = new CreateScript(dialect, name, owner);
-            String text = String.join("; ", script.statements(table.shown())).replaceAll("--[^\n]*", "");
-            define(sql, table, script.statements(table.qualified()), "apply " + script.whereToFind() + ": " + text);
+            define(sql, table, new PartScripts(dialect, owner).table(name));
         }
         return table;
     }
@@ -196,6 +218,12 @@ public final class TableCatalog {
             define(sql, table, List.of(statement), "run: " + statement);
         }
         return table;
+    }
+
+    private void define(Statements sql, QualifiedTable table, CreateScript script) throws SQLException {
+        String text = String.join("; ", script.statements(table.shown())).replaceAll("--[^\n]*", "");
+        String byHand = "apply the script " + script.path() + " from the jar, or run: " + text;
+        define(sql, table, script.statements(table.qualified()), byHand);
     }
 
     private void define(Statements sql, QualifiedTable table, List<String> statements, String byHand)
@@ -221,18 +249,6 @@ public final class TableCatalog {
                             + byHand.replaceAll("\\s+", " "),
                     e);
         }
-    }
-
-    /** Returns the change that adds the columns of its script which the table lacks. Empty if it has them all. */
-    public static Optional<String> missingColumns(Statements sql, QualifiedTable table, Class<?> owner)
-            throws SQLException {
-        Map<String, String> existing = sql.dialect().columns(sql, table);
-        TableScript script = new CreateScript(sql.dialect(), table.name(), owner).parse();
-        List<String> missing = script.columns().entrySet().stream()
-                .filter(column -> !existing.containsKey(column.getKey()))
-                .map(column -> column.getKey() + " " + column.getValue())
-                .toList();
-        return missing.isEmpty() ? Optional.empty() : Optional.of(sql.dialect().addColumns(missing));
     }
 
     /**

@@ -37,8 +37,9 @@ final class TableCheck {
     static void require(Statements sql, QualifiedTable table, CreateScript script) throws SQLException {
         TableCheck check = new TableCheck(sql, table);
         if (check.columns.isEmpty()) {
-            throw new ConfigurationException("Table " + table.shown()
-                    + " does not exist, or the account may not read it. Apply " + script.whereToFind());
+            throw new ConfigurationException(
+                    "Table " + table.shown() + " does not exist, or the account may not read it. Apply the script "
+                            + script.path() + " from the jar");
         }
         check.compareWith(script.parse());
         String column = check.columns.keySet().iterator().next();

@@ -50,6 +50,12 @@ record TableScript(Map<String, String> columns, List<Set<String>> keys) {
         return new TableScript(columns, keys);
     }
 
+    /** Adds a column or a key to the end of the list in a {@code CREATE TABLE}. */
+    static String append(String create, String part) {
+        int end = closing(create, create.indexOf('(', create.lastIndexOf("CREATE TABLE")) + 1);
+        return create.substring(0, end).stripTrailing() + ",\n  " + part + "\n" + create.substring(end);
+    }
+
     private static void add(String part, String options, Map<String, String> columns, List<Set<String>> keys) {
         Matcher key = KEY.matcher(part);
         if (key.lookingAt()) {

@@ -181,7 +181,8 @@ class ExistingTableTest {
             try (Connection connection = DriverManager.getConnection(limited)) {
                 assertThatThrownBy(() -> ensure(connection))
                         .isInstanceOf(ConfigurationException.class)
-                        .hasMessageContainingAll("could not be created", "CREATE command denied", TABLE + "-mysql.sql");
+                        .hasMessageContainingAll(
+                                "could not be created", "CREATE command denied", "mysql/R__coordkit_id_sql_001.sql");
 
                 ensure(owner);
                 assertThatThrownBy(() -> ensure(connection))

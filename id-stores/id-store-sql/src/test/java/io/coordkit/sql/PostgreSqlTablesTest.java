@@ -108,7 +108,8 @@ class PostgreSqlTablesTest {
             try (Connection connection = DriverManager.getConnection(url + "&user=" + user + "&password=pw")) {
                 assertThatThrownBy(() -> ensure(connection))
                         .isInstanceOf(ConfigurationException.class)
-                        .hasMessageContainingAll("could not be created", "Grant", TABLE + "-postgresql.sql");
+                        .hasMessageContainingAll(
+                                "could not be created", "Grant", "postgresql/R__coordkit_id_sql_001.sql");
 
                 ensure(owner);
                 run(owner, "GRANT SELECT, INSERT ON " + TABLE + " TO " + user);

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.ctl.schema.SchemaScripts;
+import io.coordkit.ctl.schema.SchemaPart;
 import io.coordkit.sql.DatabaseKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** Prints the modules' own scripts. It reads no settings, and connects to no database. */
 @Command(
         name = "schema",
-        description = "Print the SQL that creates Coordkit's tables, for Flyway and for administrators.",
+        description = "Print the SQL that creates Coordkit's tables, for administrators.",
         footer = {
             "",
             "Parts:",
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "  outbox  the outbox and the inboxes",
             "",
             "Example:",
-            "  coordctl schema --for mysql --part locks,log > V2__coordkit.sql"
+            "  coordctl schema --for mysql --part locks,log > coordkit.sql"
         })
 final class SchemaCommand implements Subcommand {
     @Option(
@@ -37,7 +37,7 @@ final class SchemaCommand implements Subcommand {
     private DatabaseKind kind = DatabaseKind.POSTGRESQL;
 
     @Option(names = "--part", paramLabel = "PART", split = ",", description = "Only these parts. Default: all.")
-    private List<SchemaScripts> parts = new ArrayList<>();
+    private List<SchemaPart> parts = new ArrayList<>();
 
     @Option(names = "--schema", paramLabel = "NAME", description = "Create the tables in this existing schema.")
     private @Nullable String schema;
@@ -48,7 +48,7 @@ final class SchemaCommand implements Subcommand {
             throw new IllegalArgumentException("--schema must be a name without control characters");
         }
         List<Map<String, String>> tables = new ArrayList<>();
-        for (SchemaScripts part : SchemaScripts.values()) {
+        for (SchemaPart part : SchemaPart.values()) {
             if (parts.isEmpty() || parts.contains(part)) {
                 part.tables()
                         .forEach(table -> tables.add(Map.of(

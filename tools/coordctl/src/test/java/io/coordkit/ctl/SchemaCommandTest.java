@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -145,10 +146,10 @@ class SchemaCommandTest {
         String printed =
                 Ctl.run("schema", "--for", kind.name()).expect(ExitCode.DONE).out();
 
-        assertThat(scripts(kind))
+        assertThat(found(kind, "(?m)^(CREATE (?:TABLE[^;]*?(?=\\n\\))|INDEX[^;]*))"))
                 .hasSizeGreaterThan(12)
-                .allSatisfy(script -> assertThat(printed.replaceAll("\\s+", " "))
-                        .contains(Files.readString(script).strip().replaceAll("\\s+", " ")));
+                .allSatisfy(statement ->
+                        assertThat(printed.replaceAll("\\s+", " ")).contains(statement.replaceAll("\\s+", " ")));
     }
 
     @Test
@@ -172,9 +173,18 @@ class SchemaCommandTest {
     }
 
     private static List<String> tablesOfAllModules(DatabaseKind kind) throws IOException {
-        return scripts(kind).stream()
-                .map(script -> script.getFileName().toString().split("-", 2)[0])
-                .toList();
+        return found(kind, "CREATE TABLE IF NOT EXISTS (\\w+)");
+    }
+
+    private static List<String> found(DatabaseKind kind, String pattern) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (Path script : scripts(kind)) {
+            Pattern.compile(pattern)
+                    .matcher(Files.readString(script))
+                    .results()
+                    .forEach(match -> found.add(match.group(1)));
+        }
+        return found.stream().distinct().toList();
     }
 
     /** The scripts that create tables, in the sources of all modules of the library. */
@@ -185,9 +195,9 @@ class SchemaCommandTest {
             Path resources = root.resolve(module.split("<", 2)[0] + "/src/main/resources");
             if (!module.matches("(?s)(samples|examples|benchmarks).*") && Files.isDirectory(resources)) {
                 try (Stream<Path> files = Files.walk(resources)) {
-                    files.filter(file -> file.getFileName()
-                                    .toString()
-                                    .matches("\\w+-" + kind.name().toLowerCase(Locale.ROOT) + "\\.sql"))
+                    files.filter(file -> file.toString()
+                                    .contains(Path.of("tables", kind.name().toLowerCase(Locale.ROOT), "R__")
+                                            .toString()))
                             .forEach(scripts::add);
                 }
             }

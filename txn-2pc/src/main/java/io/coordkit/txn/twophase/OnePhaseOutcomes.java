@@ -29,7 +29,7 @@ final class OnePhaseOutcomes {
     }
 
     static OnePhaseOutcomes open(OpenDatabase database) throws SQLException {
-        return new OnePhaseOutcomes(database.table(TABLE));
+        return new OnePhaseOutcomes(database.table(TABLE).table());
     }
 
     /** Stores a commit. Returns false if this database already has an outcome for the transaction. */

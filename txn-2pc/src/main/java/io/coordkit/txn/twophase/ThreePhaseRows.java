@@ -4,9 +4,9 @@ import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.DivergedBranches;
-import io.coordkit.txn.core.internal.sql.LaterColumns;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.internal.database.BranchName;
@@ -118,21 +118,17 @@ final class ThreePhaseRows {
     }
 
     static ThreePhaseRows open(OpenDatabase database) throws SQLException {
-        QualifiedTable table = database.table(TABLE);
-        Optional<LaterColumns.Missing> missing =
-                database.ask(sql -> LaterColumns.add(sql, table, ThreePhaseRows.class));
-        missing.ifPresent(column -> log.warn(
-                "Database '{}': table {} lacks the column sent_name. If a gid runs again with other participants, the"
-                        + " report about a branch that has ended by itself can be wrong. The column could not be"
-                        + " added: {}. Run this statement, then restart: {}",
-                database.name(),
-                table.shown(),
-                column.reason(),
-                column.statement()));
+        TableState found = database.table(TABLE);
+        found.lack("sent_name")
+                .ifPresent(lack -> log.warn(
+                        "Database '{}': if a gid runs again with other participants, the report about a branch that"
+                                + " has ended by itself can be wrong. {}",
+                        database.name(),
+                        lack));
         return new ThreePhaseRows(
                 database,
-                table,
-                missing.isEmpty(),
+                found.table(),
+                found.has("sent_name"),
                 database.ask(sql -> sql.dialect().nowMillis()));
     }
 

@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
@@ -15,7 +16,6 @@ import io.coordkit.txn.core.internal.DecisionLimit;
 import io.coordkit.txn.core.internal.LogArguments;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.TakeoverClaim;
-import io.coordkit.txn.core.internal.sql.FactColumns;
 import io.coordkit.txn.core.internal.sql.LeaseTable;
 import io.coordkit.txn.core.internal.sql.LogDatabase;
 import io.coordkit.txn.core.internal.sql.LogTable;
@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * The transaction log in the tables {@code coordkit_txn_log} and {@code coordkit_txn_coordinator} of a PostgreSQL,
@@ -104,9 +105,13 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
         SqlClient client = new SqlClient(dataSource, "The database of the transaction log");
         return client.start(schema, (session, tables) -> {
             TableCatalog.requireEmptyTexts(session);
-            QualifiedTable log = tables.ensure(session, LogTable.NAME, SqlTxnLog.class);
+            TableState found = tables.open(session, LogTable.NAME, SqlTxnLog.class);
+            QualifiedTable log = found.table();
             QualifiedTable leases = tables.ensure(session, LeaseTable.NAME, SqlTxnLog.class);
-            boolean hasFacts = FactColumns.ensure(session, log, SqlTxnLog.class);
+            Optional<String> lack = SqlLogAccess.lackOfFacts(found);
+            lack.ifPresent(text -> LoggerFactory.getLogger(SqlTxnLog.class)
+                    .warn("Transactions are logged without their kind, abort code and trace. {}", text));
+            boolean hasFacts = lack.isEmpty();
             Dialect dialect = session.dialect();
             Dialect.SizeLimit largest = dialect.largestValue(session);
             return new SqlTxnLog(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Lets the database count the branches that need attention. It reads the same rows as {@link NotesTable#list}. */
-record BranchCauses(TccGuardLayout layout) {
+record BranchCauses(TccGuardColumns layout) {
     /** The lines of the notes before the last error. They have only a few different values. */
     private static final String HEAD =
             "SUBSTRING(SUBSTRING(notes FROM 1 FOR GREATEST(0, POSITION('error ' IN notes) - 1)) FROM 1 FOR 200)";

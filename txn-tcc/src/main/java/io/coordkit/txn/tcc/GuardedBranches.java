@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.PurgeRateLimit;
-import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.BranchAdmin;
@@ -31,7 +31,7 @@ final class GuardedBranches implements ParticipantBranches {
             ParticipantRuntime runtime,
             UserCodeRunner runner,
             TccGuard<?, ?> guard,
-            TccGuardLayout layout,
+            TccGuardColumns layout,
             PurgeRateLimit pace) {
         this.runner = runner;
         this.guard = guard;
@@ -49,10 +49,10 @@ final class GuardedBranches implements ParticipantBranches {
                 ? given.framework()
                 : ApplicationFramework.onClassPath();
         framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, TccSteps.class);
-        TccGuardLayout layout = runtime.client().start(runtime.schema(), (session, tables) -> {
-            QualifiedTable table = tables.ensure(session, TccGuardTable.NAME, GuardedParticipant.class);
+        TccGuardColumns layout = runtime.client().start(runtime.schema(), (session, tables) -> {
+            TableState table = tables.open(session, TccGuardTable.NAME, GuardedParticipant.class);
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
-            return TccGuardLayout.complete(session, table, runtime.name(), codecs.hasResults());
+            return TccGuardColumns.checked(session.dialect(), table, runtime.name(), codecs.hasResults());
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.reserve();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The SQL statements on the notes of branches, and those for operators. They work on both tables of participants. */
-record NotesTable(TccGuardLayout layout) {
+record NotesTable(TccGuardColumns layout) {
     /** The conditions for open and for stopped branches. Each has an index, so the ended ones are not read. */
     static final String OPEN = "due_ms > 0 AND updated_ms <> " + TccGuardTable.NEVER;
 

@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.PurgeRateLimit;
-import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.lock.MultiHold;
@@ -41,7 +41,7 @@ final class OutsideBranches implements ParticipantBranches {
 
     private <Q, R> OutsideBranches(
             ParticipantRuntime runtime,
-            TccGuardLayout layout,
+            TccGuardColumns layout,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
             KeyGuarantee guarantee) {
@@ -69,9 +69,9 @@ final class OutsideBranches implements ParticipantBranches {
             public ParticipantBranches open(ParticipantRuntime runtime) {
                 ApplicationFramework.onClassPath()
                         .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
-                TccGuardLayout layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
-                    QualifiedTable table = tables.ensure(sql, OutsideTable.NAME, OutsideSteps.class);
-                    return TccGuardLayout.complete(sql, table, runtime.name(), codecs.hasResults());
+                TccGuardColumns layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
+                    TableState table = tables.open(sql, OutsideTable.NAME, OutsideSteps.class);
+                    return TccGuardColumns.checked(sql.dialect(), table, runtime.name(), codecs.hasResults());
                 });
                 OutsideBranches branches = new OutsideBranches(runtime, layout, steps, codecs, guarantee);
                 branches.database.reserve();

@@ -28,12 +28,12 @@ final class OutsideTable {
 
     private static final int MAX_REFUSAL = 2_000;
 
-    private final TccGuardLayout layout;
+    private final TccGuardColumns layout;
     private final QualifiedTable table;
     private final String now;
     private final String participant;
 
-    OutsideTable(TccGuardLayout layout, String participant) {
+    OutsideTable(TccGuardColumns layout, String participant) {
         this.layout = layout;
         this.table = layout.table();
         this.now = layout.dialect().nowMillis();

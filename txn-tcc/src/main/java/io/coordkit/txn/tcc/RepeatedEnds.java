@@ -47,7 +47,7 @@ final class RepeatedEnds {
     private final String process = UUID.randomUUID().toString();
     private final Set<BranchCall> running = ConcurrentHashMap.newKeySet();
     private final RowTransactions database;
-    private final TccGuardLayout layout;
+    private final TccGuardColumns layout;
     private final TccGuardTable rows;
     private final NotesTable table;
     private final CrashSuspects suspects = new CrashSuspects();
@@ -60,7 +60,7 @@ final class RepeatedEnds {
         NEEDS_TURN
     }
 
-    RepeatedEnds(ParticipantRuntime runtime, RowTransactions database, TccGuardLayout layout) {
+    RepeatedEnds(ParticipantRuntime runtime, RowTransactions database, TccGuardColumns layout) {
         this.database = database;
         this.layout = layout;
         this.rows = new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());

@@ -19,14 +19,14 @@ final class ReservationTable {
     private static final String OPEN =
             "participant = ? AND state IN (" + TccGuardRow.State.TRIED.code + ", " + TccGuardRow.OPEN_WITH_NOTES + ")";
 
-    private final TccGuardLayout layout;
+    private final TccGuardColumns layout;
     private final QualifiedTable table;
     private final String participant;
     private final String now;
     private final String free;
     private final BranchTurns turns;
 
-    ReservationTable(TccGuardLayout layout, String participant) {
+    ReservationTable(TccGuardColumns layout, String participant) {
         Dialect dialect = layout.dialect();
         this.layout = layout;
         this.table = layout.table();

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
@@ -33,7 +33,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
     private static final int MAX_NAME = 100;
 
     private final RowTransactions rows;
-    private final TccGuardLayout layout;
+    private final TccGuardColumns layout;
     private final NotesTable table;
     private final Optional<String> participant;
 
@@ -44,7 +44,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
     }
 
     /** @param participant empty for all participants of the table */
-    SqlBranchAdmin(RowTransactions rows, TccGuardLayout layout, Optional<String> participant) {
+    SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, Optional<String> participant) {
         this.rows = rows;
         this.layout = layout;
         this.table = new NotesTable(layout);
@@ -59,8 +59,10 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
                     new BranchTurns(sql.dialect()));
             List<BranchAdmin> admins = new ArrayList<>();
             for (String name : List.of(TccGuardTable.NAME, OutsideTable.NAME)) {
-                TccGuardLayout.find(sql, tables.find(sql, name))
-                        .ifPresent(found -> admins.add(new SqlBranchAdmin(rows, found, Optional.empty())));
+                TableState found = TableState.read(sql, tables.find(sql, name), GuardedParticipant.class);
+                if (found.isUsable()) {
+                    admins.add(new SqlBranchAdmin(rows, new TccGuardColumns(sql.dialect(), found), Optional.empty()));
+                }
             }
             return List.copyOf(admins);
         });
@@ -201,12 +203,10 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
 
     private void requireNotes() {
         if (!layout.hasNotes()) {
-            String name = layout.table().shown();
-            throw new ConfigurationException(read(sql ->
-                            TableCatalog.missingColumns(sql, layout.table(), GuardedParticipant.class))
-                    .map(change -> "Table " + name + " lacks the column notes. Run this statement, then restart the"
-                            + " participants: " + layout.dialect().alterTable(name, List.of(change)))
-                    .orElse("Table " + name + " has got the column notes after this process started. Restart it"));
+            read(sql -> TableState.read(sql, layout.table(), GuardedParticipant.class))
+                    .require("An operator's action on a branch", "notes");
+            throw new ConfigurationException("Table " + layout.table().shown()
+                    + " has got the column notes after this process started. Restart it");
         }
     }
 

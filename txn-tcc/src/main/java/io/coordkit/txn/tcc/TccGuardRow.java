@@ -77,13 +77,13 @@ record TccGuardRow(
     }
 
     /** The columns that {@link #of} reads. */
-    static String columns(TccGuardLayout layout) {
+    static String columns(TccGuardColumns layout) {
         return "home, coordinator, participant, payload_hash, state, epoch, seen" + layout.ifSentName(", sent_name")
                 + layout.ifNotes(", notes");
     }
 
     /** @param participant the own name of the participant that has got the call */
-    static TccGuardRow of(ResultSet row, TccGuardLayout layout, BranchCall call, String participant)
+    static TccGuardRow of(ResultSet row, TccGuardColumns layout, BranchCall call, String participant)
             throws SQLException {
         BranchIdentity stored = BranchIdentity.of(call.gid(), call.branch())
                 .inLog(row.getString("home"), row.getString("coordinator"))

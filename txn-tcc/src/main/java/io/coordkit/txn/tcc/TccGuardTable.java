@@ -26,7 +26,7 @@ final class TccGuardTable {
     static final List<String> KEY = List.of("gid", "branch");
     static final String ONE = " WHERE gid = ? AND branch = ?";
 
-    private final TccGuardLayout layout;
+    private final TccGuardColumns layout;
     private final QualifiedTable table;
     private final String now;
     private final String participant;
@@ -40,7 +40,7 @@ final class TccGuardTable {
      * @param ttl how long after a try the participant asks for the outcome of the reservation
      * @param retention how long after its transaction's deadline the row of an ended branch stays at least
      */
-    TccGuardTable(TccGuardLayout layout, String participant, Duration ttl, Duration retention) {
+    TccGuardTable(TccGuardColumns layout, String participant, Duration ttl, Duration retention) {
         this.layout = layout;
         this.table = layout.table();
         this.now = layout.dialect().nowMillis();

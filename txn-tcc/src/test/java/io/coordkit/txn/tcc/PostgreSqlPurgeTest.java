@@ -6,6 +6,7 @@ import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
@@ -41,7 +42,8 @@ class PostgreSqlPurgeTest {
         sql = Statements.on(connection);
         QualifiedTable guard =
                 TableCatalog.of(sql, Optional.empty()).create(sql, TccGuardTable.NAME, GuardedParticipant.class);
-        table = new ReservationTable(new TccGuardLayout(sql.dialect(), guard, true, true), "stock");
+        table = new ReservationTable(
+                new TccGuardColumns(sql.dialect(), TableState.read(sql, guard, GuardedParticipant.class)), "stock");
         sql.update("ALTER TABLE coordkit_tcc_guard SET (autovacuum_enabled = false)");
         sql.update("INSERT INTO coordkit_tcc_guard SELECT n, '1', 'stock', 2, 1, '', NULL, 'home', 'first/1', 0, NULL,"
                 + " 0, 1, CASE WHEN n % 4 = 0 THEN 1 ELSE " + sql.dialect().nowMillis()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,8 +24,8 @@ class ReservationTableTest {
                     + " 'first/1', 0, NULL, 0, 1, x, NULL, NULL, NULL FROM SYSTEM_RANGE(1, 1000)");
             handle.execute("UPDATE coordkit_tcc_guard SET state = 1, due_ms = 5 WHERE gid = 'gid-7'");
             handle.execute("SET QUERY_STATISTICS TRUE");
-            ReservationTable table =
-                    new ReservationTable(new TccGuardLayout(sql.dialect(), guard, true, true), "stock");
+            ReservationTable table = new ReservationTable(
+                    new TccGuardColumns(sql.dialect(), TableState.read(sql, guard, GuardedParticipant.class)), "stock");
             assertThat(table.open(sql, 10)).extracting(Reservation::gid).containsExactly("gid-7");
             assertThat(table.due(sql, 10))
                     .extracting(due -> due.reservation().gid())

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -81,8 +82,9 @@ abstract class SqlServerGuardContract extends ParticipantContract {
             handle.useTransaction(same -> rows.execute());
             Statements sql = Statements.on(handle.getConnection());
             QualifiedTable guard = TableCatalog.of(sql, Optional.empty()).find(sql, TccGuardTable.NAME);
-            ReservationTable table =
-                    new ReservationTable(new TccGuardLayout(sql.dialect(), guard, true, true), "purging");
+            ReservationTable table = new ReservationTable(
+                    new TccGuardColumns(sql.dialect(), TableState.read(sql, guard, GuardedParticipant.class)),
+                    "purging");
             Runnable unlock = lock("Purged", "locked");
             try {
                 assertThat(table.purge(sql, Duration.ofDays(1), 2 * ended)).isEqualTo(ended);

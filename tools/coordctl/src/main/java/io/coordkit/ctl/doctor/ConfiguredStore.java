@@ -1,7 +1,7 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.config.Settings;
-import io.coordkit.ctl.schema.SchemaScripts;
+import io.coordkit.ctl.schema.SchemaPart;
 import io.coordkit.id.sql.SqlRangeTable;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.lock.LockOptions;
@@ -45,17 +45,17 @@ record ConfiguredStore(String part, Use use, String uri, Settings settings, bool
     /** The tables that the start needs in a SQL database. Participants need those of their kind. */
     List<String> tables() {
         return switch (use) {
-            case LOCKS -> SchemaScripts.LOCKS.tables();
+            case LOCKS -> SchemaPart.LOCKS.neededTables();
             case WORKERS -> List.of("coordkit_worker_lease");
             case RANGES -> List.of(rangeTable());
-            case LOG -> SchemaScripts.LOG.tables();
+            case LOG -> SchemaPart.LOG.neededTables();
             case XA ->
                 settings.flag("one-phase").orElse(false)
                         ? List.of("coordkit_xa_resource", "coordkit_xa_outcome")
                         : List.of("coordkit_xa_resource");
             case PARTICIPANTS -> List.of(TableChecks.TCC_GUARD, TableChecks.SAGA_GUARD);
             case SAGAS -> List.of("coordkit_saga", "coordkit_saga_process");
-            case OUTBOX -> SchemaScripts.OUTBOX.tables();
+            case OUTBOX -> SchemaPart.OUTBOX.neededTables();
         };
     }
 

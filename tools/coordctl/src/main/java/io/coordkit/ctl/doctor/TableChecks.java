@@ -1,13 +1,15 @@
 package io.coordkit.ctl.doctor;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
-import io.coordkit.ctl.schema.SchemaScripts;
+import io.coordkit.ctl.schema.SchemaPart;
 import io.coordkit.internal.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import java.sql.SQLException;
@@ -75,13 +77,13 @@ final class TableChecks {
 
     void all() {
         switch (store.use()) {
-            case LOCKS -> needed(SchemaScripts.LOCKS, store.tables());
-            case WORKERS, RANGES -> needed(SchemaScripts.IDS, store.tables());
-            case LOG -> needed(SchemaScripts.LOG, store.tables());
-            case XA -> needed(SchemaScripts.XA, store.tables());
+            case LOCKS -> needed(SchemaPart.LOCKS, store.tables());
+            case WORKERS, RANGES -> needed(SchemaPart.IDS, store.tables());
+            case LOG -> needed(SchemaPart.LOG, store.tables());
+            case XA -> needed(SchemaPart.XA, store.tables());
             case PARTICIPANTS -> guards();
-            case SAGAS -> needed(SchemaScripts.SAGAS, store.tables());
-            case OUTBOX -> needed(SchemaScripts.OUTBOX, store.tables());
+            case SAGAS -> needed(SchemaPart.SAGAS, store.tables());
+            case OUTBOX -> needed(SchemaPart.OUTBOX, store.tables());
         }
         if (store.use() == Use.PARTICIPANTS) {
             list.check(
@@ -103,20 +105,44 @@ final class TableChecks {
             }
         });
         if (existing.contains(SAGA_GUARD)) {
-            needed(SchemaScripts.SAGAS, List.of(SAGA_GUARD));
+            needed(SchemaPart.SAGAS, List.of(SAGA_GUARD));
         }
         if (existing.contains(TCC_GUARD) || existing.isEmpty()) {
-            needed(SchemaScripts.TCC, List.of(TCC_GUARD));
+            needed(SchemaPart.TCC, List.of(TCC_GUARD));
         }
     }
 
-    private void needed(SchemaScripts part, List<String> names) {
+    private void needed(SchemaPart part, List<String> names) {
         for (String name : names) {
             list.check(name, "The table fits, and the account may use it", () -> table(part, name));
         }
+        // The tables of the sagas' engine, and those of outside calls, are not beside every guard.
+        if (store.use() != Use.PARTICIPANTS) {
+            part.tables().stream()
+                    .filter(part::isOptional)
+                    .forEach(name ->
+                            list.check(name, "The table fits, and the account may use it", () -> optional(part, name)));
+        }
     }
 
-    private void table(SchemaScripts part, String name) throws SQLException {
+    /** The part also starts without this table, so a fault is only a warning. */
+    private void optional(SchemaPart part, String name) throws SQLException {
+        try {
+            reportChanges(part, TableCatalog.of(sql, schema).check(sql, name, part.owner()));
+        } catch (ConfigurationException e) {
+            list.warn(
+                    "Newer features need this table. A start creates it if the account may",
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void reportChanges(SchemaPart part, QualifiedTable table) throws SQLException {
+        TableState.read(sql, table, part.owner())
+                .remedy()
+                .ifPresent(remedy -> list.warn("The table lacks columns or indexes of a later release", remedy));
+    }
+
+    private void table(SchemaPart part, String name) throws SQLException {
         TableCatalog tables = TableCatalog.of(sql, schema);
         QualifiedTable table = tables.find(sql, name);
         namesakes(table);
@@ -130,17 +156,14 @@ final class TableChecks {
             counter(table);
             return;
         }
-        if (part == SchemaScripts.LOCKS
-                || part == SchemaScripts.LOG
+        if (part == SchemaPart.LOCKS
+                || part == SchemaPart.LOG
                 || store.use() == Use.SAGAS
                 || store.use() == Use.WORKERS) {
             TableCatalog.requireEmptyTexts(sql);
         }
         tables.check(sql, name, part.owner());
-        TableCatalog.missingColumns(sql, table, part.owner())
-                .ifPresent(change -> list.warn(
-                        "The table lacks the columns of a later release",
-                        "Run " + dialect.alterTable(table.shown(), List.of(change))));
+        reportChanges(part, table);
         Alert alert = ALERTS.get(name);
         if (alert != null
                 && sql.first(
@@ -191,7 +214,7 @@ final class TableChecks {
         }
     }
 
-    private void missing(SchemaScripts part, QualifiedTable table) throws SQLException {
+    private void missing(SchemaPart part, QualifiedTable table) throws SQLException {
         String remedy = ("Apply the output of: coordctl schema --for "
                         + dialect.kind().name().toLowerCase(Locale.ROOT) + " --part "
                         + part.name().toLowerCase(Locale.ROOT))

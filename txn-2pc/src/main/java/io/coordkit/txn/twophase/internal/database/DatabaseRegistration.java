@@ -3,9 +3,9 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Stores;
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaSession;
@@ -102,12 +102,12 @@ final class DatabaseRegistration {
     }
 
     /** Returns one of Coordkit's tables, in the schema that was fixed at the registration. Creates and checks it. */
-    QualifiedTable table(Statements sql, String name) throws SQLException {
+    TableState table(Statements sql, String name) throws SQLException {
         return table(facts().tables(), sql, name);
     }
 
-    private QualifiedTable table(TableCatalog tables, Statements sql, String name) throws SQLException {
-        QualifiedTable table = tables.ensure(sql, name, XaDatabase.class); // the scripts are in its package
+    private TableState table(TableCatalog tables, Statements sql, String name) throws SQLException {
+        TableState table = tables.open(sql, name, XaDatabase.class); // the scripts are in its package
         part.usesTables(String.valueOf(sql.connection().getMetaData().getURL()), tables.names());
         return table;
     }
@@ -193,7 +193,7 @@ final class DatabaseRegistration {
         server.check(session, database.name());
         TableCatalog tables = TableCatalog.of(session, schema);
         ResourceName name =
-                new ResourceName(table(tables, session, ResourceName.TABLE), server.schemaName(session), user);
+                new ResourceName(table(tables, session, ResourceName.TABLE).table(), server.schemaName(session), user);
         boolean isNew = name.claim(session, database.name());
         String owner = name.owner(session);
         requireRecovery(server, session);

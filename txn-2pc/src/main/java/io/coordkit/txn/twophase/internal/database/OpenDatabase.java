@@ -3,9 +3,9 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
@@ -157,7 +157,7 @@ public final class OpenDatabase implements BranchEndpoint {
     }
 
     /** Returns one of Coordkit's tables. Creates it if it does not exist, and checks it. */
-    public QualifiedTable table(String table) throws SQLException {
+    public TableState table(String table) throws SQLException {
         return ask(sql -> registration.table(sql, table));
     }
 

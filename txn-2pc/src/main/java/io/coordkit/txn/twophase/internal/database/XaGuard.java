@@ -4,10 +4,9 @@ import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.sql.LaterColumns;
-import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.XaParticipant;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,17 +37,14 @@ public class XaGuard {
 
     /** Creates the table if it does not exist, and adds the column that earlier releases lack. */
     public static XaGuard open(OpenDatabase database) throws SQLException {
-        QualifiedTable table = database.table(TABLE);
-        Optional<LaterColumns.Missing> missing = database.ask(sql -> LaterColumns.add(sql, table, XaDatabase.class));
-        missing.ifPresent(column -> log.warn(
-                "Database '{}': table {} lacks the column qualifier. If another log or participant uses the gid and the"
-                        + " request of a committed branch, its work is skipped. The column could not be added: {}. Run"
-                        + " this statement, then restart: {}",
-                database.name(),
-                table.shown(),
-                column.reason(),
-                column.statement()));
-        return database.server().guard(database, table, missing.isEmpty());
+        TableState found = database.table(TABLE);
+        found.lack("qualifier")
+                .ifPresent(lack -> log.warn(
+                        "Database '{}': if another log or participant uses the gid and the request of a committed"
+                                + " branch, its work is skipped. {}",
+                        database.name(),
+                        lack));
+        return database.server().guard(database, found.table(), found.has("qualifier"));
     }
 
     /**

@@ -46,7 +46,7 @@ public final class LeaseTable {
     /**
      * Prepares the statements.
      *
-     * @param hasFacts whether the log's table has the {@link FactColumns}
+     * @param hasFacts whether the log's table has the {@link LogRow#FACTS}
      */
     public LeaseTable(Dialect dialect, QualifiedTable leases, QualifiedTable log, boolean hasFacts) {
         this.leases = leases;

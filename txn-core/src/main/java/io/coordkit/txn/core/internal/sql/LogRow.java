@@ -3,12 +3,16 @@ package io.coordkit.txn.core.internal.sql;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.BranchCodec;
 import io.coordkit.txn.core.internal.StateCodes;
+import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnRecord;
 import io.coordkit.txn.spi.UnreadableEntryException;
 import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads rows of the transaction log's table. A row of format 2 contains its branches in format 1 of
@@ -22,6 +26,9 @@ final class LogRow {
 
     /** The columns that {@link #status} reads. */
     static final String STATUS = "gid, state, reason, decided_ms, attention, note";
+
+    /** The columns that {@link #facts} reads. A table of the first release may lack them. */
+    static final String FACTS = "kind, abort_code, abort_participant, traceparent";
 
     private LogRow() {}
 
@@ -57,5 +64,28 @@ final class LogRow {
         } catch (IOException e) {
             throw new UnreadableEntryException(gid, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Reads the facts from a row of the log's table. */
+    static TxnFacts facts(ResultSet rows) throws SQLException {
+        return TxnFacts.ofStored(
+                text(rows.getString("kind")),
+                text(rows.getString("abort_code")),
+                text(rows.getString("abort_participant")),
+                text(rows.getString("traceparent")));
+    }
+
+    private static String text(@Nullable String stored) {
+        return stored == null ? "" : stored;
+    }
+
+    /** Returns the values for the columns, in the order of {@link #FACTS}. An empty text is stored as NULL. */
+    static List<@Nullable String> values(TxnFacts facts) {
+        List<@Nullable String> values = new ArrayList<>();
+        for (String text :
+                List.of(facts.kind(), facts.storedAbortCode(), facts.abortParticipant(), facts.traceparent())) {
+            values.add(text.isEmpty() ? null : text);
+        }
+        return values;
     }
 }

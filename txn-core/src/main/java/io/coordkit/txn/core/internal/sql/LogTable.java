@@ -45,7 +45,7 @@ public final class LogTable {
     /**
      * Prepares the statements.
      *
-     * @param hasFacts whether the table has the {@link FactColumns}
+     * @param hasFacts whether the table has the {@link LogRow#FACTS}
      * @param role the role that may write to the table; local work may have chosen another one
      */
     public LogTable(Dialect dialect, QualifiedTable table, boolean hasFacts, StatementSetting role) {
@@ -60,7 +60,7 @@ public final class LogTable {
 
     private String insertAt(String time) {
         return "INSERT INTO " + table + " (gid, format, state, epoch, coordinator, reason, decided_ms, deadline_ms,"
-                + " attention, note, branches" + (hasFacts ? ", " + FactColumns.NAMES : "")
+                + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "")
                 + ") SELECT ?, " + LogRow.FORMAT + ", ?, 1, ?, ?, " + time + ", ?, 0, '', ?"
                 + (hasFacts ? ", ?, ?, ?, ?" : "") + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
     }
@@ -142,7 +142,7 @@ public final class LogTable {
                 entry.reason(),
                 deadline,
                 BranchCodec.encode(entry.branches()),
-                hasFacts ? FactColumns.values(LogRules.kept(entry, facts)) : List.of(),
+                hasFacts ? LogRow.values(LogRules.kept(entry, facts)) : List.of(),
                 entry.state().isCommit() ? deadline : Long.MAX_VALUE);
         return inserted == 1;
     }
@@ -183,7 +183,7 @@ public final class LogTable {
 
     public Optional<TxnFacts> facts(Statements sql, String gid) throws SQLException {
         return hasFacts
-                ? sql.first(FactColumns::read, select(FactColumns.NAMES), gid)
+                ? sql.first(LogRow::facts, select(LogRow.FACTS), gid)
                 : sql.first(row -> TxnFacts.NONE, select("gid"), gid);
     }
 

@@ -6,8 +6,10 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
 import io.coordkit.txn.internal.LogAccess;
@@ -21,9 +23,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,18 +50,25 @@ public record SqlLogAccess(
         Dialect dialect = sql.dialect();
         TableCatalog tables = TableCatalog.of(sql, schema);
         QualifiedTable log = tables.find(sql, LogTable.NAME);
-        Map<String, String> columns = dialect.columns(sql, log);
-        if (columns.isEmpty()) {
+        TableState found = TableState.read(sql, log, SqlTxnLog.class);
+        if (!found.isUsable()) {
             throw new ConfigurationException("The table " + log + " does not exist, or the account may not read it."
                     + " Check the settings log and schema. The application creates the table at its first start");
         }
-        boolean hasFacts = columns.keySet().containsAll(List.of(FactColumns.NAMES.split(", ", -1)));
+        boolean hasFacts = lackOfFacts(found).isEmpty();
         return new SqlLogAccess(
                 database,
                 log,
                 hasFacts,
                 new LogTable(dialect, log, hasFacts, StatementSetting.NONE),
                 new LeaseTable(dialect, tables.find(sql, LeaseTable.NAME), log, hasFacts));
+    }
+
+    /** Says why the log's table cannot store {@link TxnFacts}, and what to do. Empty if it can. */
+    public static Optional<String> lackOfFacts(TableState log) {
+        return Stream.of(LogRow.FACTS.split(", ", -1))
+                .flatMap(column -> log.lack(column).stream())
+                .findFirst();
     }
 
     @Override
@@ -105,7 +114,7 @@ public record SqlLogAccess(
 
     private String select(String branches) {
         return "SELECT " + LogRow.STATUS + ", format, epoch, coordinator, deadline_ms, " + branches
-                + (hasFacts ? ", " + FactColumns.NAMES : "") + " FROM " + log;
+                + (hasFacts ? ", " + LogRow.FACTS : "") + " FROM " + log;
     }
 
     private Optional<TxnEntry> read(Statements sql, String gid, String lock) throws SQLException {
@@ -115,7 +124,7 @@ public record SqlLogAccess(
     private TxnEntry entry(ResultSet row) throws SQLException {
         TxnStatus status = LogRow.status(row);
         try {
-            return TxnEntry.of(status, LogRow.record(row), hasFacts ? FactColumns.read(row) : TxnFacts.NONE);
+            return TxnEntry.of(status, LogRow.record(row), hasFacts ? LogRow.facts(row) : TxnFacts.NONE);
         } catch (UnreadableEntryException | IllegalArgumentException e) { // one damaged row must not hide the others
             return TxnEntry.of(status, String.valueOf(e.getMessage()));
         }

@@ -1,0 +1,13 @@
+-- liquibase formatted sql
+-- changeset coordkit:001
+
+-- Coordkit locks, MySQL 8 or later and MariaDB 10.6 or later. Times in milliseconds since 1970.
+CREATE TABLE IF NOT EXISTS coordkit_lock (
+  name           VARBINARY(1024) NOT NULL,
+  holder         VARCHAR(100)    CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+  last_client    VARCHAR(100)    CHARACTER SET ascii COLLATE ascii_bin NOT NULL,
+  last_grant     BIGINT          NOT NULL,
+  expires_at     BIGINT          NOT NULL,
+  reserved_until BIGINT          NOT NULL DEFAULT 0,
+  PRIMARY KEY (name)
+) ENGINE = InnoDB;
