@@ -1,7 +1,7 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check test conformance soak faults bench coordctl format docs javadoc release
+.PHONY: help demo compose-demo check test conformance soak faults bench coordctl format settings docs javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -55,6 +55,10 @@ javadoc: ## write the API reference of all library modules to target/reports/api
 
 release: ## stage a signed release for Maven Central in target/release; docs/contributors/release.md has the parameters
 	scripts/release target/release
+
+settings: ## write the tables of docs/reference/settings.md and Spring's metadata from the declared settings
+	$(MVN) -q -pl coord-api -am compile
+	java -cp coord-api/target/classes integrations/coord-spring-boot-starter/src/test/java/io/coordkit/spring/SettingsPage.java
 
 format: ## format all sources and poms
 	$(MVN) -q -pl '!coord-bom' com.diffplug.spotless:spotless-maven-plugin:3.11.0:apply

@@ -49,6 +49,15 @@ class EnvironmentVariablesTest {
     }
 
     @Test
+    void variableForTheName_onlyOverrides() {
+        Map<String, Object> variables = Map.of("COORDKIT_NAME", "pod-7");
+        assertThat(SettingSource.read(environment(variables, Map.of("coordkit.tcc.name", "${COORDKIT_NAME}"))))
+                .isEqualTo(Map.of("coordkit.tcc.name", "pod-7"));
+        assertThat(SettingSource.read(environment(variables, Map.of("coordkit.name", "orders"))))
+                .isEqualTo(Map.of("coordkit.name", "pod-7"));
+    }
+
+    @Test
     void variables_addNoTags_unlessTheyAreSettingsOfANewOne() {
         Map<String, Object> variables = Map.of(
                 "COORDKIT_IDS_ORDERITEM_USER", "shop",

@@ -2,6 +2,7 @@ package io.coordkit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.config.internal.DeclaredSettings;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -20,22 +21,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
-/** The page docs/reference/settings.md describes each setting. The starter and the metadata for editors agree with it. */
+/** The page on settings, the typed properties and the metadata for editors agree with the declared settings. */
 class MetadataTest {
     private static final Path ROOT = Path.of("../..");
 
-    private final SettingsPage page = new SettingsPage(ROOT);
-
-    MetadataTest() throws IOException {}
-
     @Test
-    void filesOfTheStarter_areWrittenFromThePage() throws IOException {
-        for (Map.Entry<String, String> file : page.files().entrySet()) {
+    void pageAndMetadata_areWrittenFromTheDeclarations() throws IOException {
+        for (Map.Entry<String, String> file : SettingsPage.files(ROOT).entrySet()) {
             assertThat(Files.readAllLines(ROOT.resolve(file.getKey())))
                     .withFailMessage(
-                            "%s differs from docs/reference/settings.md. To add or change a setting, edit only its row in that"
-                                    + " page. Then run this in the directory of the project: %s",
-                            file.getKey(), SettingsPage.COMMAND)
+                            "%s differs from the declarations in io.coordkit.config.internal. Run: make settings",
+                            file.getKey())
                     .isEqualTo(file.getValue().lines().toList());
         }
     }
@@ -44,8 +40,8 @@ class MetadataTest {
     void typedProperties_haveTheKeysAndTypesOfThePage() {
         assertThat(keys("coordkit", CoordkitProperties.class))
                 .isNotEmpty()
-                .isSubsetOf(page.rows().entrySet().stream()
-                        .map(row -> row.getKey() + " " + row.getValue().javaType())
+                .isSubsetOf(DeclaredSettings.all().entrySet().stream()
+                        .map(row -> row.getKey() + " " + SettingsPage.javaType(row.getValue()))
                         .toList());
     }
 
@@ -75,8 +71,8 @@ class MetadataTest {
         Matcher parameter = Pattern.compile("@param (\\w+) ([^@]+)").matcher(javadoc);
         assertThat(parameter.results())
                 .isNotEmpty()
-                .allSatisfy(found -> assertThat(page.rows().get(prefix + dashed(found.group(1))))
-                        .extracting(SettingsPage.Row::description)
+                .allSatisfy(found -> assertThat(DeclaredSettings.all().get(prefix + dashed(found.group(1))))
+                        .extracting(SettingsPage::description)
                         .asString()
                         .as(
                                 "docs/reference/settings.md; copy its first sentence to @param %s of %s",

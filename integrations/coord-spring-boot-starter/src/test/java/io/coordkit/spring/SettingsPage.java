@@ -1,148 +1,120 @@
 package io.coordkit.spring;
 
+import io.coordkit.config.internal.DeclaredSettings;
+import io.coordkit.config.internal.Setting;
+import io.coordkit.config.internal.SettingTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * Reads {@code docs/reference/settings.md}, the one place that describes the settings, and writes the starter's files from it.
- * Java runs this file without a build; see {@link #COMMAND}.
- */
+/** Writes the tables of the page on settings, and Spring's metadata, from the declarations: {@code make settings}. */
 public final class SettingsPage {
-    static final String COMMAND =
-            "java integrations/coord-spring-boot-starter/src/test/java/io/coordkit/spring/SettingsPage.java";
-
-    private static final String RESOURCES = "integrations/coord-spring/src/main/resources/";
-    private static final String IDS = "coordkit.ids.<tag>.";
-    private static final String TCC = "coordkit.tcc.";
+    private static final String PAGE = "docs/reference/settings.md";
+    private static final String METADATA =
+            "integrations/coord-spring/src/main/resources/META-INF/additional-spring-configuration-metadata.json";
+    private static final Pattern TABLE = Pattern.compile("(?m)^(\\| Key .*\n.*\n)(\\|.*\n)*");
     private static final String MAP = "java.util.Map<java.lang.String,java.lang.String>";
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Map<String, String> JAVA_TYPES = Map.of(
             "duration", "java.time.Duration",
             "number", "java.lang.Long",
             "boolean", "java.lang.Boolean",
-            "list", "java.util.List<java.lang.String>",
-            "text", "java.lang.String");
+            "list", "java.util.List<java.lang.String>");
 
-    /** A row with this meaning lists several keys. Each one copies the row with the same last part in that section. */
-    private static final Pattern REFERENCE = Pattern.compile("As in (coordkit\\.\\S+)");
+    private SettingsPage() {}
 
-    private final Map<String, Row> rows = new LinkedHashMap<>();
-
-    /** The cells of a row in the page. */
-    record Row(String type, String byDefault, String range, String meaning) {
-        /** The type as which the starter reads the value. */
-        String kind() {
-            return JAVA_TYPES.containsKey(type) ? type : "text";
-        }
-
-        String javaType() {
-            return JAVA_TYPES.getOrDefault(type, "java.lang.String");
-        }
-
-        /** The meaning without Markdown. */
-        String description() {
-            return meaning.replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1").replaceAll("`|\\*\\*", "");
-        }
+    static String javaType(Setting<?> setting) {
+        return JAVA_TYPES.getOrDefault(setting.help().type(), "java.lang.String");
     }
 
-    /** @param root the directory of the project */
-    SettingsPage(Path root) throws IOException {
-        for (String line : Files.readAllLines(root.resolve("docs/reference/settings.md"))) {
-            if (line.startsWith("| `coordkit.")) {
-                List<String> cells =
-                        Stream.of(line.split("\\|", -1)).map(String::strip).toList();
-                Row row = new Row(cells.get(2), cells.get(3), cells.get(4), cells.get(5));
-                CODE.matcher(cells.get(1)).results().forEach(key -> add(key.group(1), row));
-            }
-        }
-        below(TCC).forEach((key, row) -> add("coordkit.two-phase." + key, row));
+    /** The meaning without Markdown. */
+    static String description(Setting<?> setting) {
+        return setting.help()
+                .meaning()
+                .replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1")
+                .replaceAll("`|\\*\\*", "");
     }
 
-    private void add(String key, Row row) {
-        Matcher reference = REFERENCE.matcher(row.description());
-        if (reference.matches()) {
-            String original = reference.group(1) + key.replaceFirst(".*\\.(worker-)?", ".");
-            rows.putIfAbsent(key, Objects.requireNonNull(rows.get(original), original + " must stand before " + key));
-        } else if (!key.endsWith("floor.*")) {
-            rows.putIfAbsent(key, row);
-        }
+    /** The right content of the files, by their paths below the directory of the project. */
+    static Map<String, String> files(Path root) throws IOException {
+        return Map.of(PAGE, page(Files.readString(root.resolve(PAGE)).replace("\r", "")), METADATA, metadata());
     }
 
-    private Map<String, Row> below(String prefix) {
-        Map<String, Row> found = new LinkedHashMap<>();
-        rows.forEach((key, row) -> {
-            if (key.startsWith(prefix)) {
-                found.put(key.substring(prefix.length()), row);
+    private static String page(String old) {
+        Iterator<SettingTable> tables = DeclaredSettings.TABLES.iterator();
+        IdentityHashMap<Setting<?>, String> links = new IdentityHashMap<>();
+        String page = TABLE.matcher(old).replaceAll(table -> {
+            String heading =
+                    old.substring(old.lastIndexOf("# ", table.start()) + 2).split("\n", 2)[0];
+            String anchor = heading.toLowerCase(Locale.ROOT).replace(' ', '-');
+            return Matcher.quoteReplacement(table.group(1) + rows(tables.next(), anchor, links));
+        });
+        if (tables.hasNext()) {
+            throw new IllegalStateException(PAGE + " needs the head of a table for each declared one");
+        }
+        return page;
+    }
+
+    /** @param links where each setting was first shown. Later tables only refer to that place */
+    private static String rows(SettingTable table, String anchor, IdentityHashMap<Setting<?>, String> links) {
+        StringBuilder text = new StringBuilder();
+        Map<String, String> shared = new LinkedHashMap<>();
+        table.rows().forEach((key, setting) -> {
+            String link = links.putIfAbsent(setting, "[`" + key.replaceFirst("\\.[^.]+$", "") + "`](#" + anchor + ")");
+            Setting.Help help = setting.help();
+            if (link == null) {
+                text.append(row("`" + key + "`", help.type(), help.byDefault(), help.range(), help.meaning()));
+            } else {
+                shared.merge(link, "`" + key + "`", (keys, next) -> keys + ", " + next);
             }
         });
-        return found;
-    }
-
-    /** The rows by key, without those of floor stores. */
-    Map<String, Row> rows() {
-        return rows;
-    }
-
-    /** The right content of the starter's files, by their paths. */
-    Map<String, String> files() {
-        return Map.of(
-                RESOURCES + "io/coordkit/spring/settings.properties", keys(),
-                RESOURCES + "META-INF/additional-spring-configuration-metadata.json", metadata());
-    }
-
-    private String keys() {
-        StringBuilder text = new StringBuilder("# Written from docs/reference/settings.md by: " + COMMAND + "\n");
-        rows.forEach((key, row) -> text.append(key + "=" + row.kind() + "\n"));
-        List<String> ofIds = List.copyOf(below(IDS).keySet());
-        // The settings of stores are those from step to the first one of Snowflake ids.
-        below(IDS).forEach((key, row) -> {
-            if (ofIds.subList(ofIds.indexOf("step"), ofIds.indexOf("worker-store"))
-                    .contains(key)) {
-                text.append(IDS + "floor." + key + "=" + row.kind() + "\n");
-            }
-        });
+        shared.forEach((link, keys) -> text.append(row(keys, "", "", "", "As in " + link)));
         return text.toString();
     }
 
+    private static String row(String... cells) {
+        return ("| " + String.join(" | ", cells) + " |\n").replace("  ", " ");
+    }
+
     /** Spring's format has no place for keys with a name in the middle. Editors find them in CoordkitProperties. */
-    private String metadata() {
+    private static String metadata() {
         List<String> properties = new ArrayList<>();
         List<String> hints = new ArrayList<>();
-        rows.forEach((key, row) -> {
+        DeclaredSettings.all().forEach((key, row) -> {
             if (!key.contains("<")) {
-                properties.add(property(key, row.javaType(), row));
-                hints.addAll(hint(key, row));
+                properties.add(property(key, javaType(row), row));
+                hints.addAll(hint(key, row.help()));
             } else if (key.indexOf('>') == key.length() - 1) {
                 if (key.matches("coordkit\\.(outbox|sagas)\\..*")) { // CoordkitProperties lacks these parts
                     properties.add(property(key.replaceFirst("\\.<.*", ""), MAP, row));
                 }
-                hints.addAll(hint(key.replaceFirst("<.*", "values"), row));
+                hints.addAll(hint(key.replaceFirst("<.*", "values"), row.help()));
             }
         });
         return "{\n  \"properties\": [\n    " + String.join(",\n    ", properties) + "\n  ],\n  \"hints\": [\n    "
                 + String.join(",\n    ", hints) + "\n  ]\n}\n";
     }
 
-    private static String property(String key, String type, Row row) {
-        String value = row.byDefault().replace("`", "");
-        boolean isValue = CODE.matcher(row.byDefault()).matches() && !value.startsWith("coordkit.");
-        String json = row.type().matches("number|boolean") ? value : quoted(value);
+    private static String property(String key, String type, Setting<?> row) {
+        String value = String.valueOf(row.defaultText());
+        boolean isValue = row.help().byDefault().equals("`" + value + "`");
+        String json = row.help().type().matches("number|boolean") ? value : quoted(value);
         return "{\"name\": " + quoted(key) + ", \"type\": " + quoted(type)
                 + (isValue ? ", \"defaultValue\": " + json : "")
-                + ", \"description\": " + quoted(row.description().replaceFirst("(?<!\\.)$", ".")) + "}";
+                + ", \"description\": " + quoted(description(row).replaceFirst("(?<!\\.)$", ".")) + "}";
     }
 
-    private static List<String> hint(String key, Row row) {
+    private static List<String> hint(String key, Setting.Help row) {
         String start = "{\"name\": " + quoted(key) + ", ";
         if (key.equals("coordkit.locks.require")) {
             return List.of(start + "\"providers\": [{\"name\": \"handle-as\", \"parameters\": {\"target\": "
@@ -172,8 +144,7 @@ public final class SettingsPage {
 
     /** Writes the files. The working directory must be that of the project. */
     public static void main(String[] args) throws IOException {
-        for (Map.Entry<String, String> file :
-                new SettingsPage(Path.of("")).files().entrySet()) {
+        for (Map.Entry<String, String> file : files(Path.of("")).entrySet()) {
             Files.writeString(Path.of(file.getKey()), file.getValue());
         }
     }

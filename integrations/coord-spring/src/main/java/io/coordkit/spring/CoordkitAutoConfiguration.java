@@ -62,7 +62,7 @@ public class CoordkitAutoConfiguration {
             ObjectProvider<CoordObserver> observers,
             Threads threads) {
         return new CoordkitParts(
-                SettingSource.read(environment),
+                SettingSource.readAndWarn(environment),
                 new ApplicationClients(beans, environment),
                 CompositeObserver.of(observers.orderedStream().toList()),
                 threads);

@@ -196,8 +196,8 @@ public record CoordkitProperties(
      * A database that transactions write to.
      *
      * @param jdbcUrl A database that transactions write to
-     * @param user Database user
-     * @param password Database password
+     * @param user The user at the store
+     * @param password The password at the store
      * @param maxConnections How many transactions of this coordinator may use the database at the same time
      * @param idleTimeout How long a connection may be without a statement before the server ends it
      * @param answerTimeout How long to wait for an answer of the database before the connection is closed

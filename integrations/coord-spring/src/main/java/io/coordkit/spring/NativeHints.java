@@ -57,7 +57,7 @@ final class NativeHints implements RuntimeHintsRegistrar {
                     .registerTypeIfPresent(
                             classLoader, "org.springframework." + manager, MemberCategory.INVOKE_PUBLIC_METHODS);
         }
-        hints.resources().registerPattern(SettingKey.FILE).registerPattern("io/coordkit/console/internal/web/page/*");
+        hints.resources().registerPattern("io/coordkit/console/internal/web/page/*");
         hints.reflection()
                 .registerTypeIfPresent(
                         classLoader,

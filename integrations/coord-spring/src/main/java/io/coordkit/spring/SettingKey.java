@@ -1,7 +1,7 @@
 package io.coordkit.spring;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.coordkit.config.internal.DeclaredSettings;
+import io.coordkit.config.internal.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -12,35 +12,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * A key of {@code docs/reference/settings.md}. Some keys contain a name that the application chooses, such as the tag of ids.
+ * The key of a declared setting. Some keys contain a name that the application chooses, such as the tag of ids.
  *
  * @param start the whole key, or the part before the chosen name
  * @param end the part after the chosen name, which may be empty. Null if the key has no such name
  * @param type the type of the value, as the page calls it
  */
 record SettingKey(String start, @Nullable String end, String type) {
-    static final String FILE = "io/coordkit/spring/settings.properties";
-
     static List<SettingKey> all() {
-        try {
-            return PropertiesLoaderUtils.loadProperties(new ClassPathResource(FILE, SettingKey.class.getClassLoader()))
-                    .entrySet()
-                    .stream()
-                    .map(entry -> {
-                        String[] parts = entry.getKey().toString().split("\\.<\\w+>\\.?", -1);
-                        return new SettingKey(
-                                parts[0],
-                                parts.length == 1 ? null : parts[1],
-                                entry.getValue().toString());
-                    })
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("The jar of coord-spring lacks " + FILE + ". Keep its resources", e);
-        }
+        return DeclaredSettings.all().entrySet().stream()
+                .map(entry -> {
+                    String[] parts = entry.getKey().split("\\.<\\w+>\\.?", -1);
+                    Setting.Help help = entry.getValue().help();
+                    return new SettingKey(parts[0], parts.length == 1 ? null : parts[1], help.type());
+                })
+                .toList();
     }
 
     /** Returns the chosen name in an environment variable, or empty if the variable is not for this key. */

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import io.coordkit.config.internal.CommonSetting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -29,7 +31,8 @@ final class SettingSource {
     static final String IDS = "coordkit.ids.";
     static final List<String> PARTS = List.of(
             "coordkit.locks.", IDS, "coordkit.tcc.", "coordkit.two-phase.", "coordkit.outbox.", "coordkit.sagas.");
-    static final Set<String> FOR_ALL_PARTS = Set.of("coordkit.schema", "coordkit.key-prefix");
+    static final Set<String> FOR_ALL_PARTS = CommonSetting.TABLE.rows().keySet();
+    private static final String NAME = "coordkit." + CommonSetting.NAME.name();
 
     /** Other programs may set variables there that begin in the same way, so unknown ones are ignored. */
     private static final Set<String> SHARED = Set.of(
@@ -61,6 +64,16 @@ final class SettingSource {
         return new SettingSource((ConfigurableEnvironment) environment).values(environment);
     }
 
+    /** As {@link #read}, and warns if a variable is ignored. Conditions read many times, so they do not warn. */
+    static Map<String, String> readAndWarn(Environment environment) {
+        Map<String, String> settings = read(environment);
+        if (environment.containsProperty(NAME) && !settings.containsKey(NAME)) {
+            LoggerFactory.getLogger(SettingSource.class)
+                    .warn("COORDKIT_NAME alone does not name the service. To use it, set coordkit.name in a file too");
+        }
+        return settings;
+    }
+
     /** Returns the tags of the ids that have properties. */
     static Set<String> tags(Environment environment) {
         SettingSource source = new SettingSource((ConfigurableEnvironment) environment);
@@ -88,6 +101,11 @@ final class SettingSource {
                     key.read(binder, property).ifPresent(value -> settings.put(text, value));
                 }
             });
+        }
+        // Applications may already use this variable for something else, and a new name would rename their log.
+        if (variables.stream().map(SettingSource::uniform).anyMatch(uniform(NAME)::equals)
+                && properties.stream().map(SettingSource::parsed).noneMatch(parsed(NAME)::equals)) {
+            settings.remove(NAME);
         }
         mustBeKnown.forEach(unknown -> settings.put(unknown, environment.getProperty(unknown, "")));
         return settings;

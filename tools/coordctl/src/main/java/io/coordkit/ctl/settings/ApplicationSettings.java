@@ -2,6 +2,7 @@ package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.internal.KeyPrefix;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class ApplicationSettings {
     /** What coordctl never uses. These values often come from variables that only the application has. */
     private static final Pattern UNUSED = Pattern.compile(
-            ".*\\.(name|worker|datacenter)|coordkit\\.[^.]+\\.(participants|destinations|endpoints)\\..*");
+            "coordkit\\..+\\.(name|worker|datacenter)|coordkit\\.[^.]+\\.(participants|destinations|endpoints)\\..*");
 
     private static final Pattern BEAN = Pattern.compile("app:[^@:/]+");
 
@@ -248,7 +249,7 @@ public final class ApplicationSettings {
         String start = "coordkit." + part + ".";
         Map<String, String> values = new TreeMap<>();
         for (String key : keys) {
-            if (key.startsWith(start) || key.equals("coordkit.schema") || key.equals("coordkit.key-prefix")) {
+            if (key.startsWith(start) || CommonSetting.TABLE.rows().containsKey(key)) {
                 value(key).ifPresent(value -> values.put(key, value));
             }
         }

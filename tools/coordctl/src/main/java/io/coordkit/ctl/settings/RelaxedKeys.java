@@ -1,6 +1,10 @@
 package io.coordkit.ctl.settings;
 
+import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.DeclaredSettings;
+import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
+import io.coordkit.config.internal.SpringSetting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,46 +21,45 @@ final class RelaxedKeys {
     private static final Pattern ELEMENT = Pattern.compile("\\[([^]]*)]|([^.\\[]+)");
     private static final Pattern SEPARATOR = Pattern.compile("[^\\p{L}\\p{N}]");
 
-    static final Set<String> DURATIONS = words("ttl max-ttl node-timeout runway patience window borrow horizon lease"
-            + " retention call-timeout log-timeout retry-first retry-max scan-every idle-timeout answer-timeout"
-            + " poll-interval inbox-retention");
-    static final Set<String> FLAGS = words("fair lazy eviction-allowed one-phase");
-    static final Set<String> ADDRESSES = words("uri log jdbc-url store worker-store floor database");
-    private static final Set<String> OF_STORES =
-            words("user password password-file key-prefix schema client ca keystore"
-                    + " keystore-password sentinel-user sentinel-password sentinel-password-file");
-    private static final Set<String> OTHERS =
-            words("two-phase hand-overs require era-file type mode max-step daily-digits"
-                    + " zone step table databases reserve worker datacenter layout epoch home name max-attempts permits replaces"
-                    + " max-connections threads concurrency");
+    static final Set<String> DURATIONS = words("duration");
+    static final Set<String> FLAGS = words("boolean");
+    static final Set<String> ADDRESSES = words("URI");
 
     /** All known words, by their uniform spelling. */
-    private static final Map<String, String> KNOWN = Stream.concat(
-                    Stream.of(DURATIONS, FLAGS, ADDRESSES, OF_STORES, OTHERS).flatMap(Set::stream),
-                    OF_STORES.stream().map(word -> "worker-" + word))
+    private static final Map<String, String> KNOWN = Stream.concat(words(".*").stream(), Stream.of("two-phase"))
             .collect(Collectors.toUnmodifiableMap(RelaxedKeys::uniform, word -> word));
 
     /** After these words comes a name that the application has chosen. */
-    private static final Set<String> BEFORE_NAMES = words("ids databases participants destinations");
+    private static final Set<String> BEFORE_NAMES = Set.of("ids", "databases", "participants", "destinations");
 
-    /** The settings that only the Spring starter reads. */
-    static final Pattern OF_STARTER =
-            Pattern.compile("coordkit\\.(enabled|locked-order|console\\.(enabled|read-only|role)"
-                    + "|http\\.(secret|other-secret|path|destinations)|participants\\.(threads|reservation-ttl|retention|schema"
-                    + "|logs\\.[^.]+\\.(url|secret|ca|certificate|key)))");
+    /** The settings that {@code Coordkit.open} does not read. */
+    static final Pattern OF_STARTER = pattern(
+            Stream.of(SpringSetting.TABLE, ParticipantSetting.TABLE).flatMap(table -> table.rows().keySet().stream()));
+
+    private static final Pattern DECLARED = pattern(DeclaredSettings.all().keySet().stream());
 
     private RelaxedKeys() {}
 
     /** Whether the key looks like one of Coordkit's. Only the start knows whether its part reads it. */
     static boolean isKnown(String key) {
-        return KNOWN.containsValue(lastWord(key))
-                || OF_STARTER.matcher(key).matches()
-                || key.matches(
-                        "coordkit\\.[^.]+\\.((participants|destinations)\\..+|endpoints\\.(certificate|key|http-client))");
+        return KNOWN.containsValue(lastWord(key)) || DECLARED.matcher(key).matches();
     }
 
-    private static Set<String> words(String text) {
-        return Set.of(text.split(" ", -1));
+    /** Returns the last words of the parts' settings with such a type, without those for calls between services. */
+    private static Set<String> words(String type) {
+        return DeclaredSettings.all().entrySet().stream()
+                .filter(row -> row.getValue().help().type().matches(type))
+                .map(Map.Entry::getKey)
+                .filter(key -> !SpringSetting.TABLE.rows().containsKey(key))
+                .filter(key -> !key.matches(".*(>|\\.(endpoints|logs)\\..*)"))
+                .map(RelaxedKeys::lastWord)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static Pattern pattern(Stream<String> keys) {
+        return Pattern.compile(keys.map(key -> key.replace(".", "\\.").replaceFirst("<\\w+>$", ".+"))
+                .collect(Collectors.joining("|"))
+                .replaceAll("<\\w+>", "[^.]+"));
     }
 
     static String uniform(String key) {
@@ -112,6 +115,7 @@ final class RelaxedKeys {
         String start = String.join(".", words.subList(0, fixed));
         if (!BEFORE_NAMES.contains(lastWord(start))) {
             return end(words, 1)
+                    .filter(end -> !end.equals(CommonSetting.NAME.name())) // as in the starter, it only overrides
                     .map(end -> "coordkit." + end)
                     .or(() -> end(words, 2).map(end -> start + "." + end));
         }

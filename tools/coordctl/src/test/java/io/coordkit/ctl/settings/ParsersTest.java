@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.DeclaredSettings;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.testkit.TestSize;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -25,8 +23,6 @@ import org.yaml.snakeyaml.Yaml;
 /** Properties of the parsers, for random input. */
 class ParsersTest {
     private static final int ROUNDS = TestSize.of(300, 30_000);
-    private static final Path KEYS_OF_THE_STARTER =
-            Path.of("../../integrations/coord-spring/src/main/resources/io/coordkit/spring/settings.properties");
 
     private final Random random = new Random(TestSize.seed(ParsersTest.class));
 
@@ -41,16 +37,9 @@ class ParsersTest {
     }
 
     @Test
-    void everyKeyOfTheStarter_isKnown() throws IOException {
-        assertThat(Files.readAllLines(KEYS_OF_THE_STARTER))
-                .filteredOn(line -> line.startsWith("coordkit.") && !line.contains("secret="))
-                .allMatch(line -> RelaxedKeys.isKnown(line.replaceFirst("=.*", "")));
-    }
-
-    @Test
-    void everyKeyForAStore_isFoundInAllSpellings() throws IOException {
-        List<String> keys = Files.readAllLines(KEYS_OF_THE_STARTER).stream()
-                .map(line -> line.replaceFirst("=.*", "").replaceAll("<\\w+>", "eu-main"))
+    void everyKeyForAStore_isFoundInAllSpellings() {
+        List<String> keys = DeclaredSettings.all().keySet().stream()
+                .map(key -> key.replaceAll("<\\w+>", "eu-main"))
                 .filter(key -> key.matches("coordkit\\.(key-prefix|schema|(locks|ids|tcc|two-phase)\\..*)"))
                 .filter(key -> key.matches(".*(uri|url|log|store|user|password|file|prefix|schema|ca|ttl|home|layout)"))
                 .filter(key -> !key.contains(".endpoints."))
@@ -68,6 +57,11 @@ class ParsersTest {
             assertThat(RelaxedKeys.ofVariable(RelaxedKeys.variable(key.replace("-", "")), List.of(key)))
                     .contains(key);
         });
+    }
+
+    @Test
+    void variableForTheName_addsNoKey() {
+        assertThat(RelaxedKeys.ofVariable("COORDKIT_NAME", List.of())).isEmpty();
     }
 
     @Test

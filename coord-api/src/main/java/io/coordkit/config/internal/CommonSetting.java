@@ -1,0 +1,27 @@
+package io.coordkit.config.internal;
+
+/** The settings that apply to all parts, and the type of ids. */
+public final class CommonSetting {
+    public static final SettingTable TABLE = new SettingTable("coordkit.");
+
+    public static final Setting<String> NAME = TABLE.identifier("name")
+            .help("The name of the service, as with `CoordkitSetup.name`. All processes of a service have the"
+                    + " same name.");
+    public static final Setting<String> SCHEMA = TABLE.text("schema")
+            .unset("where the connection finds the tables")
+            .range("an existing schema")
+            .help("The [schema](../production/databases.md#the-schema-of-the-tables) of all of Coordkit's tables"
+                    + " in SQL databases. Each part can set another one.");
+    public static final Setting<String> KEY_PREFIX = TABLE.text("key-prefix")
+            .range("up to 100 letters, digits and `_ . - : /`")
+            .help("The [prefix](../production/stores.md#sharing-a-store) of all of Coordkit's keys in Redis,"
+                    + " etcd and ZooKeeper. Each part can set another one.");
+
+    static final SettingTable IDS = new SettingTable("coordkit.ids.<tag>.");
+    public static final Setting<String> ID_TYPE = IDS.text("type", "name")
+            .unset("required")
+            .range("`segment`, `snowflake`")
+            .help("The [kind of generator](../guides/ids.md)");
+
+    private CommonSetting() {}
+}

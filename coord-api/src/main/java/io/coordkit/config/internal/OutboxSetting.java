@@ -1,0 +1,41 @@
+package io.coordkit.config.internal;
+
+import java.time.Duration;
+
+/** The settings of the outbox and the inboxes. */
+public final class OutboxSetting {
+    static final SettingTable TABLE = new SettingTable("coordkit.outbox.");
+
+    public static final Setting<String> DATABASE = TABLE.text("database", "URI")
+            .unset("required")
+            .range("`jdbc:…`")
+            .help("The application's own database, for the [outbox and the inboxes](../guides/messages.md)");
+    public static final Setting<String> DESTINATIONS = TABLE.text("destinations.<name>", "URI")
+            .range("as for TCC participants, or `kafka:…`")
+            .help("A service or a [Kafka topic](../guides/kafka.md) to which this process delivers. `app:name`"
+                    + " can name a `Destination`.");
+    public static final Setting<Duration> POLL_INTERVAL = TABLE.duration("poll-interval", "500ms", "10ms", "1d")
+            .help("How often this process looks for the messages of each destination");
+    public static final Setting<Duration> LEASE = TABLE.duration("lease", "30s", "1s", "1d")
+            .help("How long the messages that a dead process has claimed wait");
+    public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "30s", "10ms", "1d")
+            .help("How long a delivery may take before it is interrupted and repeated. It doubles after each"
+                    + " timeout, up to 8 times this value. For Kafka, it only causes a warning.");
+    public static final Setting<Duration> RETRY_FIRST =
+            TABLE.duration("retry-first", "1s", "10ms", "1d").help("The wait after the first failed delivery");
+    public static final Setting<Duration> RETRY_MAX =
+            TABLE.duration("retry-max", "1m", "10ms", "1d").help("The longest wait between two attempts");
+    public static final Setting<Integer> CONCURRENCY = TABLE.number("concurrency", 1, 256)
+            .byDefault(8)
+            .help("The maximum number of concurrent calls of this process to one destination. Unless you set it,"
+                    + " it [adapts to the pool and to calls that hang](../production/overload.md).");
+    public static final Setting<Duration> INBOX_RETENTION =
+            TABLE.duration("inbox-retention", "7d", "1s", "36500d").help("How long an inbox remembers an id");
+
+    static {
+        TABLE.share("", StoreSetting.OF_DATABASES);
+        TABLE.share("endpoints.", TccSetting.OF_ENDPOINTS);
+    }
+
+    private OutboxSetting() {}
+}

@@ -1,0 +1,29 @@
+package io.coordkit.config.internal;
+
+import java.time.Duration;
+import java.util.List;
+
+/** The settings of participants. */
+public final class ParticipantSetting {
+    public static final SettingTable TABLE = new SettingTable("coordkit.participants.");
+
+    public static final Setting<Integer> THREADS = TABLE.number("threads", 1)
+            .byDefault(8)
+            .help("How many steps of one participant run at once, each with a connection. The default is lower"
+                    + " on a pool of fewer than 10.");
+    public static final Setting<Duration> RESERVATION_TTL = TABLE.duration("reservation-ttl", "10s", "10ms", "1d")
+            .help("How long after a try a participant asks the log for the outcome of an open reservation");
+    public static final Setting<Duration> RETENTION = TABLE.duration("retention", "8d", "1m", null)
+            .help("How long participants recognise repeated calls. It must be longer than the `retention` of all"
+                    + " coordinators. Participants of sagas accept `10m` to `3660d`.");
+    public static final Setting<String> LOG_URL = TABLE.text("logs.<name>.url", "URI")
+            .range("as for TCC participants, or `app:name` of a `Tcc` or `InquiryEndpoint`")
+            .help("Where participants ask this log for outcomes");
+
+    static {
+        TABLE.share("logs.<name>.", List.of(TccSetting.SECRET, TccSetting.CA, TccSetting.CERTIFICATE, TccSetting.KEY));
+        TABLE.share("", List.of(StoreSetting.SCHEMA));
+    }
+
+    private ParticipantSetting() {}
+}

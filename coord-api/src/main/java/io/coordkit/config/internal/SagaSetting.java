@@ -1,0 +1,51 @@
+package io.coordkit.config.internal;
+
+import java.time.Duration;
+
+/** The settings of sagas. */
+public final class SagaSetting {
+    static final SettingTable TABLE = new SettingTable("coordkit.sagas.");
+
+    public static final Setting<String> DATABASE = TABLE.text("database", "URI")
+            .unset("required")
+            .range("`jdbc:…`")
+            .help("The database of the [sagas](../guides/sagas.md). Local steps write to it too.");
+    public static final Setting<String> PARTICIPANTS = TABLE.text("participants.<name>", "URI")
+            .range("as for TCC participants")
+            .help("A [participant](../guides/saga-participants.md) that remote steps call. `app:name` can name a"
+                    + " `SagaEndpoint`.");
+    public static final Setting<Duration> LEASE = TABLE.duration("lease", "15s", "1s", "1h")
+            .help("The time from a dead process's last renewal until others continue its sagas");
+    public static final Setting<Duration> POLL_INTERVAL = TABLE.duration("poll-interval", "1s", "10ms", "1h")
+            .help("How often this process looks for sagas that other processes have left to it");
+    public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "5s", "1ms", "1h")
+            .help("How long a remote step waits for its participant before the call is repeated. It doubles"
+                    + " after each timeout, up to 8 times this value.");
+    public static final Setting<Duration> RETENTION = TABLE.duration("retention", "7d", "1s", "3650d")
+            .help("How long a finished saga stays stored, and its id taken. The shortest retention of all"
+                    + " processes applies.");
+    public static final Setting<Duration> RETRY_FIRST =
+            TABLE.duration("retry-first", "100ms", "1ms", "1h").help("The wait after the first failed call");
+    public static final Setting<Duration> RETRY_MAX = TABLE.duration("retry-max", "1m", "1ms", "1h")
+            .range("`retry-first` to `1h`")
+            .help("The longest wait between two attempts");
+    public static final Setting<Integer> MAX_ATTEMPTS = TABLE.number("max-attempts", 1)
+            .byDefault(200)
+            .help("After how many failures in a row a saga [needs attention](../production/runbook.md#sagas)");
+    public static final Setting<Integer> THREADS = TABLE.number("threads", 1, 1_000)
+            .byDefault(8)
+            .unset(", or half of your pool if that is less")
+            .help("How many local steps this process runs at once, each with a connection. The default grows by"
+                    + " up to 3 while steps hang.");
+    public static final Setting<Integer> PERMITS = TABLE.number("permits", 1, 1_000)
+            .byDefault(16)
+            .help("The maximum number of concurrent calls of this process to one participant, and of one outside"
+                    + " step. The default grows while calls hang.");
+
+    static {
+        TABLE.share("", StoreSetting.OF_DATABASES);
+        TABLE.share("endpoints.", TccSetting.OF_ENDPOINTS);
+    }
+
+    private SagaSetting() {}
+}

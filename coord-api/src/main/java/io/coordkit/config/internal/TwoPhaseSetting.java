@@ -1,0 +1,40 @@
+package io.coordkit.config.internal;
+
+import java.time.Duration;
+import java.util.List;
+
+/** The settings that two-phase commit has in addition to {@link TccSetting}. */
+public final class TwoPhaseSetting {
+    static final SettingTable TABLE = new SettingTable("coordkit.two-phase.");
+
+    public static final Setting<Duration> SCAN_EVERY = TABLE.duration("scan-every", "5s", "10ms", "1h")
+            .help("How often each database is scanned for prepared branches that wait for a decision");
+    public static final Setting<Boolean> ONE_PHASE = TABLE.flag("one-phase", false)
+            .help("Whether a transaction that uses only one database commits there directly, [in one"
+                    + " phase](../guides/two-phase-commit.md#options)");
+    public static final Setting<String> JDBC_URL = TABLE.text("databases.<name>.jdbc-url", "URI")
+            .unset("required")
+            .range("`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:h2:…`")
+            .help("A database that transactions write to");
+    public static final Setting<String> SCHEMA = TABLE.text("databases.<name>.schema")
+            .unset("`coordkit.two-phase.schema`")
+            .range("an existing schema")
+            .help("The schema of [Coordkit's tables](../guides/two-phase-commit.md#what-databases-need) in this"
+                    + " database. Without any such setting, they are where the first connection finds them.");
+    public static final Setting<Integer> MAX_CONNECTIONS = TABLE.number("databases.<name>.max-connections", 1, 1000)
+            .byDefault(32)
+            .help("How many transactions of this coordinator may use the database at the same time. Further"
+                    + " transactions wait for up to 5 s, and then fail.");
+    public static final Setting<Duration> IDLE_TIMEOUT = TABLE.duration(
+                    "databases.<name>.idle-timeout", "1m", "1s", "8h")
+            .help("How long a connection may be without a statement before the server ends it. Not used on H2.");
+    public static final Setting<Duration> ANSWER_TIMEOUT = TABLE.duration(
+                    "databases.<name>.answer-timeout", "1m", "1s", "8h")
+            .help("How long to wait for an answer of the database before the connection is closed");
+
+    static {
+        TABLE.share("databases.<name>.", List.of(StoreSetting.USER, StoreSetting.PASSWORD, StoreSetting.PASSWORD_FILE));
+    }
+
+    private TwoPhaseSetting() {}
+}
