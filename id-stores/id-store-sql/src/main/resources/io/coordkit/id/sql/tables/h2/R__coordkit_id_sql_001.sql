@@ -19,7 +19,7 @@ CREATE TABLE IF NOT EXISTS id_generator (
   version  BIGINT       NOT NULL,
   PRIMARY KEY (id),
   CONSTRAINT uk_id_generator_biz_type UNIQUE (biz_type)
-)
+);
 
 -- Coordkit id ranges from auto-increment columns, H2 2.x. Each row here has a table id_ticket_<id>, whose identity column
 -- numbers the ranges. Each range has step ids. Never change the step of a row.
@@ -29,7 +29,7 @@ CREATE TABLE IF NOT EXISTS id_ticket_tag (
   step INT          NOT NULL,
   PRIMARY KEY (id),
   CONSTRAINT uk_id_ticket_tag UNIQUE (tag)
-)
+);
 
 -- Leaf's table, for H2 2.x.
 CREATE TABLE IF NOT EXISTS leaf_alloc (
@@ -39,4 +39,4 @@ CREATE TABLE IF NOT EXISTS leaf_alloc (
   description VARCHAR(256) DEFAULT NULL,
   update_time TIMESTAMP    DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP NOT NULL,
   PRIMARY KEY (biz_tag)
-)
+);

@@ -19,7 +19,7 @@ CREATE TABLE IF NOT EXISTS id_generator (
   version  BIGINT       NOT NULL,
   PRIMARY KEY (id),
   UNIQUE KEY uk_id_generator_biz_type (biz_type)
-) ENGINE = InnoDB
+) ENGINE = InnoDB;
 
 -- Coordkit id ranges from auto-increment columns, MySQL 8 or later and MariaDB 10.6 or later. Each row here has a table
 -- id_ticket_<id>, whose AUTO_INCREMENT column numbers the ranges. Each range has step ids. Never change the step of a row.
@@ -29,7 +29,7 @@ CREATE TABLE IF NOT EXISTS id_ticket_tag (
   step INT          NOT NULL,
   PRIMARY KEY (id),
   UNIQUE KEY uk_id_ticket_tag (tag)
-) ENGINE = InnoDB
+) ENGINE = InnoDB;
 
 -- Leaf's table, for MySQL 8 or later and MariaDB 10.6 or later. The binary collation makes tags case-sensitive.
 CREATE TABLE IF NOT EXISTS leaf_alloc (
@@ -39,4 +39,4 @@ CREATE TABLE IF NOT EXISTS leaf_alloc (
   description VARCHAR(256) DEFAULT NULL,
   update_time TIMESTAMP    NOT NULL DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP,
   PRIMARY KEY (biz_tag)
-) ENGINE = InnoDB
+) ENGINE = InnoDB;

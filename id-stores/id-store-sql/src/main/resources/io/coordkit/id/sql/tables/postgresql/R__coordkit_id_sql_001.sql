@@ -20,7 +20,7 @@ CREATE TABLE IF NOT EXISTS id_generator (
   version  BIGINT       NOT NULL,
   PRIMARY KEY (id),
   CONSTRAINT uk_id_generator_biz_type UNIQUE (biz_type)
-)
+);
 
 -- Coordkit id ranges from auto-increment columns, PostgreSQL 13 or later. Each row here has a table id_ticket_<id>, whose
 -- identity column numbers the ranges. Each range has step ids. Never change the step of a row.
@@ -30,7 +30,7 @@ CREATE TABLE IF NOT EXISTS id_ticket_tag (
   step INT          NOT NULL,
   PRIMARY KEY (id),
   CONSTRAINT uk_id_ticket_tag UNIQUE (tag)
-)
+);
 
 -- Leaf's table, for PostgreSQL 13 or later. Only new rows get an update_time by themselves.
 CREATE TABLE IF NOT EXISTS leaf_alloc (
@@ -40,4 +40,4 @@ CREATE TABLE IF NOT EXISTS leaf_alloc (
   description VARCHAR(256) DEFAULT NULL,
   update_time TIMESTAMP    NOT NULL DEFAULT CURRENT_TIMESTAMP,
   PRIMARY KEY (biz_tag)
-)
+);
