@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** An operator sees the states of two-phase commit in {@code docs/production/runbook.md}, and does what coordctl prints. */
@@ -213,6 +214,37 @@ class StuckPreparedBranchesTest {
                         () -> inDoubt("gid").isEmpty() && stock.inDoubt().isEmpty());
             }
             assertThat(items(url)).hasSize(items);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aParticipantsBranch_followsItsLog_afterThatHasGotAName(boolean byCommand) throws Exception {
+        String url = database(Store.POSTGRESQL);
+        shop.with("two-phase", Store.H2.create()).set("two-phase.lease", "PT2M");
+        try (Coordkit unnamed = shop.start();
+                XaParticipant<String> stock = participant(url)
+                        .asks("default", inquiry -> new CompletableFuture<>())
+                        .open()) {
+            send(stock, Operation.TRY, commitAt(unnamed, "stock"));
+        }
+
+        try (Coordkit named = shop.set("two-phase.home", "shop").start()) {
+            shop.set("two-phase.databases.stock.jdbc-url", url);
+            assertThat(inDoubt("log says")).containsExactly("commit");
+            if (byCommand) {
+                shop.follow(inDoubt("what to do").get(0));
+            } else {
+                try (XaParticipant<String> stock = participant(url)
+                        .asks("shop", named.twoPhase().inquiries())
+                        .endsAlone(LONG)
+                        .open()) {
+                    await(
+                            "the commit",
+                            () -> !items(url).isEmpty() && stock.inDoubt().isEmpty());
+                }
+            }
+            assertThat(items(url)).hasSize(1);
         }
     }
 

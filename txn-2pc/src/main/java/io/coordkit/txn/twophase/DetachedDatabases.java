@@ -9,6 +9,7 @@ import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.twophase.DetachedBranch.Owner;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
@@ -95,8 +96,9 @@ record DetachedDatabases(List<Database> databases, String home, Optional<String>
                             .orElse("");
                 }
             }
-            branches.add(new DetachedBranch(
-                    database, xid, owner, sentName, xid.isDecidedBy(home), hasOurMark(xid, identity)));
+            boolean hasOurMark = hasOurMark(xid, identity);
+            boolean hasOurName = xid.isDecidedBy(home) || (hasOurMark && xid.isDecidedBy(NamedLogs.UNNAMED));
+            branches.add(new DetachedBranch(database, xid, owner, sentName, hasOurName, hasOurMark));
         }
         return branches;
     }

@@ -1,8 +1,11 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How branches in doubt are completed. These are prepared branches whose outcome only a transaction log knows.
@@ -12,10 +15,12 @@ interface InDoubtPolicy {
     /** The transaction logs that can be asked for outcomes, by name. */
     Map<String, InquiryEndpoint> logs();
 
-    /**
-     * The name of the transaction log that decides about a branch. If {@link #logs} does not contain the name, that log
-     * cannot be asked.
-     */
+    /** The endpoint for inquiries with this origin; empty if their log cannot be asked. */
+    default Optional<InquiryEndpoint> endpoint(TxnOrigin origin) {
+        return NamedLogs.find(logs(), origin);
+    }
+
+    /** The name of the transaction log that decides about a branch. */
     String log(BranchXid xid);
 
     /** The id of the branch in the transaction log that decides about it. */

@@ -242,26 +242,26 @@ final class InDoubtScan {
 
     private void resolve(BranchXid xid) {
         String name = policy.log(xid);
-        InquiryEndpoint inquiries = policy.logs().get(name);
+        TxnOrigin origin = new TxnOrigin(name, xid.coordinator().toString(), 1, xid.deadline());
+        InquiryEndpoint inquiries = policy.endpoint(origin).orElse(null);
         if (inquiries == null) { // an earlier start of the participant could ask more logs
             failures.put(
                     xid,
                     "log '" + name + "' decides about it, but this participant can only ask "
                             + policy.logs().keySet() + ". Name that log in the participant's asks(...), too");
         } else {
-            ask(xid, name, inquiries);
+            ask(xid, origin, inquiries);
         }
     }
 
     /** Does not wait for the answer, so that a log that does not answer cannot delay the branches of other logs. */
-    private void ask(BranchXid xid, String name, InquiryEndpoint inquiries) {
-        TxnOrigin origin = new TxnOrigin(name, xid.coordinator().toString(), 1, xid.deadline());
+    private void ask(BranchXid xid, TxnOrigin origin, InquiryEndpoint inquiries) {
         // Needs no hash: the guard row of a prepared branch keeps every other request from being prepared.
         Inquiry inquiry = new Inquiry(xid.gid(), policy.branchId(xid), origin).about(policy.sentName(xid), "");
         if (asked.add(xid)) {
             var unused = inquiries
                     .ask(inquiry)
-                    .whenCompleteAsync((reply, failure) -> settle(xid, name, reply, failure), settling);
+                    .whenCompleteAsync((reply, failure) -> settle(xid, origin.home(), reply, failure), settling);
         }
     }
 

@@ -1,10 +1,14 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.internal.database.BranchName;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +29,16 @@ record ParticipantInDoubt(
      */
     @Override
     public String log(BranchXid xid) {
-        return logs.keySet().stream().filter(xid::isDecidedBy).findFirst().orElse(xid.home());
+        return Stream.concat(logs.keySet().stream(), Stream.of(NamedLogs.UNNAMED))
+                .filter(xid::isDecidedBy)
+                .findFirst()
+                .orElse(xid.home());
+    }
+
+    @Override
+    public Optional<InquiryEndpoint> endpoint(TxnOrigin origin) {
+        return NamedLogs.find(logs, origin)
+                .map(log -> threePhase == null ? log : inquiry -> threePhase.ask(log, inquiry));
     }
 
     @Override

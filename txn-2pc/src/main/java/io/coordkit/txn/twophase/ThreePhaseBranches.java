@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase;
 import io.coordkit.internal.Runbook;
 import io.coordkit.internal.Threads;
 import io.coordkit.time.Scheduler;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -18,7 +19,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -107,16 +107,10 @@ final class ThreePhaseBranches implements AutoCloseable {
     }
 
     /**
-     * Returns the transaction logs for {@link InDoubtScan}, which asks them for outcomes. If a log does not answer for
-     * the maximum wait, the returned endpoint answers itself, by the rule for branches without a decision.
+     * Asks a transaction log for {@link InDoubtScan}. If the log does not answer for the maximum wait, this method
+     * answers itself, by the rule for branches without a decision.
      */
-    Map<String, InquiryEndpoint> homes() {
-        return homes.entrySet().stream()
-                .collect(Collectors.toUnmodifiableMap(
-                        Map.Entry::getKey, home -> inquiry -> ask(home.getValue(), inquiry)));
-    }
-
-    private CompletionStage<InquiryReply> ask(InquiryEndpoint home, Inquiry inquiry) {
+    CompletionStage<InquiryReply> ask(InquiryEndpoint home, Inquiry inquiry) {
         BranchName name = BranchName.of(inquiry);
         return home.ask(inquiry)
                 .handleAsync(
@@ -140,7 +134,9 @@ final class ThreePhaseBranches implements AutoCloseable {
             return own(state);
         }
         boolean isWaiting = contacts.since(name).compareTo(maxWait) < 0;
-        if (state == null || isWaiting || !rows.endAlone(inquiry, state, maxWait)) {
+        // The log may be running, if only logs with other names have failed to answer.
+        boolean isLogKnown = homes.containsKey(inquiry.origin().home());
+        if (state == null || isWaiting || !isLogKnown || !rows.endAlone(inquiry, state, maxWait)) {
             throw failure instanceof CompletionException known ? known : new CompletionException("no answer", failure);
         }
         log.error(
@@ -271,8 +267,8 @@ final class ThreePhaseBranches implements AutoCloseable {
         CompletableFuture<?> asked = CompletableFuture.completedFuture(true);
         try {
             asked = CompletableFuture.allOf(rows.withoutDecision().stream()
-                    .filter(inquiry -> homes.containsKey(inquiry.origin().home()))
-                    .map(this::askForDecision)
+                    .flatMap(inquiry ->
+                            NamedLogs.find(homes, inquiry.origin()).map(home -> askForDecision(home, inquiry)).stream())
                     .toArray(CompletableFuture<?>[]::new));
             deleteFinished();
             contacts.removeOld();
@@ -310,10 +306,9 @@ final class ThreePhaseBranches implements AutoCloseable {
      * Asks the transaction log for the decision about a branch that has committed or rolled back by itself. The result
      * completes when the decision is stored, or when the log has not answered.
      */
-    private CompletableFuture<BranchName> askForDecision(Inquiry inquiry) {
+    private CompletableFuture<BranchName> askForDecision(InquiryEndpoint home, Inquiry inquiry) {
         BranchName name = BranchName.of(inquiry);
-        return Objects.requireNonNull(homes.get(inquiry.origin().home()))
-                .ask(inquiry)
+        return home.ask(inquiry)
                 .toCompletableFuture()
                 .handleAsync((reply, failure) -> noteDecision(name, reply, failure), answers);
     }

@@ -129,10 +129,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
         this.completion =
                 new ParticipantCompletion(database, guard, codes, votes, parts.readOnly, retention, threePhase);
         this.scan = new InDoubtScan(
-                database,
-                new ParticipantInDoubt(database, codes, threePhase == null ? asked : threePhase.homes(), threePhase),
-                scheduler,
-                parts.askEvery);
+                database, new ParticipantInDoubt(database, codes, asked, threePhase), scheduler, parts.askEvery);
         this.purges = new BackgroundLoop(
                 Threads.ofOpener(),
                 "coordkit-xa-purge",

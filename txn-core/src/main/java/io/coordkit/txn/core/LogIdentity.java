@@ -60,7 +60,7 @@ public final class LogIdentity {
             throw new TxnException(
                     Kind.NOT_CONFIGURED,
                     "Coordinator '" + coordinator
-                            + "' belongs to another transaction log, which has the same name as this one. Give each"
+                            + "' belongs to another transaction log than the one that was asked. Give each"
                             + " log its own name by home(...), and the participant an inquiry endpoint for each log."
                             + " If the other log is lost and this one replaces it, call replaces(\"" + mark
                             + "\") on the coordinator's builder",

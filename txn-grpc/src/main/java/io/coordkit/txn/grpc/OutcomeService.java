@@ -3,6 +3,7 @@ package io.coordkit.txn.grpc;
 import io.coordkit.txn.grpc.v1.OutcomeAnswer;
 import io.coordkit.txn.grpc.v1.OutcomeQuestion;
 import io.coordkit.txn.grpc.v1.OutcomesGrpc;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
@@ -29,20 +30,20 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
 
     @Override
     public void ask(OutcomeQuestion question, StreamObserver<OutcomeAnswer> answer) {
-        InquiryEndpoint home = homes.get(question.getHome());
-        if (home == null) {
-            answer.onError(Status.NOT_FOUND
-                    .withDescription("transaction log '" + question.getHome() + "' is not served here, only "
-                            + homes.keySet().stream().sorted().toList())
-                    .asException());
-            return;
-        }
         Inquiry inquiry;
         try {
             inquiry = inquiry(question);
         } catch (IllegalArgumentException e) {
             answer.onError(
                     Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asException());
+            return;
+        }
+        InquiryEndpoint home = NamedLogs.find(homes, inquiry.origin()).orElse(null);
+        if (home == null) {
+            answer.onError(Status.NOT_FOUND
+                    .withDescription("transaction log '" + question.getHome() + "' is not served here, only "
+                            + homes.keySet().stream().sorted().toList())
+                    .asException());
             return;
         }
         if (answer instanceof ServerCallStreamObserver<OutcomeAnswer> cancellable) {

@@ -3,6 +3,7 @@ package io.coordkit.txn.http;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.SecretMasking;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.internal.ServerThreads;
@@ -81,7 +82,7 @@ final class BranchCallDispatcher {
 
     CompletionStage<HttpAnswer> inquiry(ReceivedRequest request) {
         Inquiry inquiry = request.inquiry();
-        InquiryEndpoint home = homes.get(inquiry.origin().home());
+        InquiryEndpoint home = NamedLogs.find(homes, inquiry.origin()).orElse(null);
         if (home == null) {
             return CompletableFuture.completedStage(HttpAnswer.error(
                     404, "transaction log '" + inquiry.origin().home() + "' is not served here, only " + names(homes)));

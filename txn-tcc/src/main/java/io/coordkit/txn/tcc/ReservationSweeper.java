@@ -11,6 +11,7 @@ import io.coordkit.txn.coordinator.Answers;
 import io.coordkit.txn.coordinator.DetachedInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.QueuedCall;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -206,7 +207,7 @@ final class ReservationSweeper {
         if (!postpone(reservation, delay)) {
             return;
         }
-        InquiryEndpoint home = homes.get(reservation.origin().home());
+        InquiryEndpoint home = NamedLogs.find(homes, reservation.origin()).orElse(null);
         if (home == null) {
             logger.error(
                     "gid={} branch={}: this participant has no inquiry endpoint for log '{}', only for {}. The"

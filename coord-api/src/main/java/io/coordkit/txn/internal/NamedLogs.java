@@ -1,0 +1,88 @@
+package io.coordkit.txn.internal;
+
+import io.coordkit.CoordException;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.spi.Inquiry;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.TxnOrigin;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Finds the transaction log for an inquiry, in participants and in servers.
+ *
+ * <p>A log may have got its name after a branch was stored under {@code default}. An inquiry about such a branch goes to
+ * all known logs. That is safe only if it has a {@link CoordinatorId#mark}, by which each other log refuses it.
+ */
+public final class NamedLogs {
+    /** The name of a log, or of a service, that was given none. */
+    public static final String UNNAMED = "default";
+
+    private NamedLogs() {}
+
+    /** Returns the endpoint for inquiries with this origin; empty if none of these logs can have the outcome. */
+    public static Optional<InquiryEndpoint> find(Map<String, InquiryEndpoint> logs, TxnOrigin origin) {
+        InquiryEndpoint named = logs.get(origin.home());
+        Map<String, InquiryEndpoint> others = new TreeMap<>(logs);
+        others.remove(UNNAMED);
+        if (!origin.home().equals(UNNAMED) || !hasMark(origin) || others.isEmpty()) {
+            return Optional.ofNullable(named);
+        }
+        InquiryEndpoint renamed = inquiry -> askAll(others, inquiry);
+        return Optional.of(named == null ? renamed : either(named, renamed));
+    }
+
+    /**
+     * Returns one endpoint for two logs. The second is asked only if the first, which should be in this process, refuses
+     * the inquiry's mark. The caller closes both.
+     */
+    public static InquiryEndpoint either(InquiryEndpoint first, InquiryEndpoint second) {
+        return inquiry -> first.ask(inquiry)
+                .exceptionallyCompose(failure -> isForeign(failure) && hasMark(inquiry.origin())
+                        ? second.ask(inquiry)
+                        : CompletableFuture.failedStage(failure));
+    }
+
+    /** Asks all at once, so that a silent log does not delay the answer. */
+    private static CompletionStage<InquiryReply> askAll(Map<String, InquiryEndpoint> logs, Inquiry inquiry) {
+        CompletableFuture<InquiryReply> answer = new CompletableFuture<>();
+        Map<String, String> failures = new ConcurrentSkipListMap<>();
+        logs.forEach((name, log) -> CompletableFuture.completedStage(inquiry)
+                .thenCompose(log::ask)
+                .whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        answer.complete(reply);
+                        return;
+                    }
+                    failures.put(name, String.valueOf(cause(failure).getMessage()));
+                    if (failures.size() == logs.size()) {
+                        answer.completeExceptionally(new TxnException(
+                                "There is no inquiry endpoint for the log '" + UNNAMED + "' of coordinator '"
+                                        + inquiry.origin().coordinator() + "', and no log with a later name has"
+                                        + " answered for it. Check the participant's asks(...). Failures: " + failures,
+                                null));
+                    }
+                }));
+        return answer;
+    }
+
+    private static boolean hasMark(TxnOrigin origin) {
+        return CoordinatorId.parse(origin.coordinator())
+                .filter(id -> !id.mark().isEmpty())
+                .isPresent();
+    }
+
+    private static boolean isForeign(Throwable failure) {
+        return cause(failure) instanceof TxnException refusal && refusal.kind() == CoordException.Kind.NOT_CONFIGURED;
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}
