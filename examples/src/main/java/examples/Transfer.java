@@ -1,12 +1,9 @@
 package examples;
 
+import io.coordkit.Coordkit;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.SqlTxnLog;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.twophase.TwoPhaseCoordinator;
-import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -22,15 +19,13 @@ public class Transfer {
     public static void main(String[] args) throws InterruptedException, SQLException {
         JdbcDataSource north = bank("north");
         JdbcDataSource south = bank("south");
-        try (TxnLog log = SqlTxnLog.using(north);
-                TwoPhase twoPhase = TwoPhaseCoordinator.builder()
-                        .log(log)
-                        .home("banks")
-                        .database(XaDatabase.of("north", north))
-                        .database(XaDatabase.of("south", south))
-                        .open()) {
-            transfer(twoPhase, "transfer-1", 70);
-            transfer(twoPhase, "transfer-2", 70); // too much: the account in the north has only 30 left
+        try (Coordkit kit = Coordkit.on(north)
+                .name("banks")
+                .xaDatabase("north", north)
+                .xaDatabase("south", south)
+                .open()) {
+            transfer(kit.twoPhase(), "transfer-1", 70);
+            transfer(kit.twoPhase(), "transfer-2", 70); // too much: the account in the north has only 30 left
         }
         System.out.println("North has " + balance(north) + ", south has " + balance(south));
     }

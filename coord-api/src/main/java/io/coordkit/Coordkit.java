@@ -1,10 +1,11 @@
 package io.coordkit;
 
-import io.coordkit.config.Settings;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.OpenParts;
-import io.coordkit.internal.Stores;
+import io.coordkit.internal.StoreUse;
+import io.coordkit.internal.assembly.Assembly;
+import io.coordkit.internal.assembly.PartKey;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.observe.CoordObserver;
@@ -14,15 +15,12 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point to the locks, ids, transactions, sagas and messages of one application. The usual way in is {@link #on},
@@ -36,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * hold connections while they use such a part, ask for it once right after the start. Thread-safe.
  */
 public final class Coordkit implements AutoCloseable, OpenParts {
-    private final KitParts parts;
+    private final Assembly parts;
 
-    Coordkit(KitParts parts) {
+    Coordkit(Assembly parts) {
         this.parts = parts;
     }
 
@@ -72,18 +70,11 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      *     numbers are taken
      */
     public static Coordkit open(CoordkitConfig config, CoordObserver observer) {
-        ModuleVersions.requireOneVersion();
-        Builder builder = builder();
-        Settings settings = config.settings();
-        try {
-            Stores stores = Stores.of(settings);
-            PartOpener.open(settings, observer.guarded(), builder, stores);
-            settings.refuseUnread();
-            return stores.keptFor(builder.build());
-        } catch (RuntimeException e) {
-            PartOpener.closeAll(builder.opened);
-            throw e;
-        }
+        ServiceDescription service = config.addTo(new ServiceDescription(null));
+        service.observer = observer;
+        Assembly parts = new Assembly(service, Map.of());
+        parts.start();
+        return new Coordkit(parts);
     }
 
     /**
@@ -100,11 +91,11 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no locks were configured
      */
     public LockClient locks() {
-        LockClient locks = parts.part(LockClient.class);
-        if (locks == null) {
-            throw new IllegalStateException("No locks configured: set coordkit.locks.uri or call builder().locks(...)");
-        }
-        return locks;
+        return part(PartKey.LOCKS, "No locks configured: set coordkit.locks.uri or call builder().locks(...)");
+    }
+
+    private <T extends AutoCloseable> T part(PartKey<T> key, String ifMissing) {
+        return parts.part(key).orElseThrow(() -> new IllegalStateException(ifMissing));
     }
 
     /**
@@ -113,17 +104,14 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no generator was configured for the tag
      */
     public IdGenerator ids(String tag) {
-        IdGenerator generator = parts.ids(tag);
-        if (generator == null) {
-            throw new IllegalStateException("No ids configured for tag '" + tag + "', only for " + idTags()
-                    + ": set coordkit.ids." + tag + ".type or call builder().ids(...)");
-        }
-        return generator;
+        return parts.part(PartKey.ids(tag))
+                .orElseThrow(() -> new IllegalStateException("No ids configured for tag '" + tag + "', only for "
+                        + idTags() + ": set coordkit.ids." + tag + ".type or call builder().ids(...)"));
     }
 
     /** Returns the tags that have an open id generator, in alphabetical order. */
     public List<String> idTags() {
-        return parts.open().stream()
+        return parts.openParts().stream()
                 .filter(IdGenerator.class::isInstance)
                 .map(generator -> ((IdGenerator) generator).tag())
                 .sorted()
@@ -136,11 +124,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no TCC coordinator was configured
      */
     public Tcc tcc() {
-        Tcc tcc = parts.part(Tcc.class);
-        if (tcc == null) {
-            throw new IllegalStateException("No TCC configured: set coordkit.tcc.* or call builder().tcc(...)");
-        }
-        return tcc;
+        return part(PartKey.TCC, "No TCC configured: set coordkit.tcc.* or call builder().tcc(...)");
     }
 
     /**
@@ -149,12 +133,9 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no such coordinator was configured
      */
     public TwoPhase twoPhase() {
-        TwoPhase twoPhase = parts.part(TwoPhase.class);
-        if (twoPhase == null) {
-            throw new IllegalStateException(
-                    "No two-phase commit configured: set coordkit.two-phase.* or call builder().twoPhase(...)");
-        }
-        return twoPhase;
+        return part(
+                PartKey.TWO_PHASE,
+                "No two-phase commit configured: set coordkit.two-phase.* or call builder().twoPhase(...)");
     }
 
     /**
@@ -163,13 +144,10 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no outbox was configured
      */
     public Outbox outbox() {
-        Outbox outbox = parts.part(Outbox.class);
-        if (outbox == null) {
-            throw new IllegalStateException(
-                    "No outbox or inbox configured: add the module txn-outbox, and set coordkit.outbox.database"
-                            + " or call builder().outbox(...)");
-        }
-        return outbox;
+        return part(
+                PartKey.OUTBOX,
+                "No outbox or inbox configured: add the module txn-outbox, and set coordkit.outbox.database"
+                        + " or call builder().outbox(...)");
     }
 
     /**
@@ -188,13 +166,10 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no sagas were configured
      */
     public Sagas sagas() {
-        Sagas sagas = parts.part(Sagas.class);
-        if (sagas == null) {
-            throw new IllegalStateException(
-                    "No sagas configured: add the module txn-saga, and set coordkit.sagas.database"
-                            + " or call builder().sagas(...)");
-        }
-        return sagas;
+        return part(
+                PartKey.SAGAS,
+                "No sagas configured: add the module txn-saga, and set coordkit.sagas.database"
+                        + " or call builder().sagas(...)");
     }
 
     /**
@@ -216,13 +191,19 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      *     last errors
      */
     public void awaitIdle(Duration limit) throws InterruptedException {
-        UnfinishedWork.await(parts::open, limit);
+        UnfinishedWork.await(parts::openParts, limit);
     }
 
     /** Internal: lets the console find the open parts. Applications should not call this method. */
     @Override
     public List<Object> openParts() {
-        return parts.open();
+        return parts.openParts();
+    }
+
+    /** Internal: lets the console show the stores. Applications should not call this method. */
+    @Override
+    public List<StoreUse> openStores() {
+        return parts.stores();
     }
 
     /**
@@ -236,20 +217,14 @@ public final class Coordkit implements AutoCloseable, OpenParts {
 
     /** Collects the locks, id generators and transaction coordinators of a {@link Coordkit}. Not thread-safe. */
     public static final class Builder {
-        private final Map<String, IdGenerator> ids = new LinkedHashMap<>();
+        private final Map<PartKey<?>, AutoCloseable> given = new LinkedHashMap<>();
         private final EnumSet<LockGuarantee> required = EnumSet.noneOf(LockGuarantee.class);
-        final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
-        private @Nullable LockClient locks;
-        private @Nullable Tcc tcc;
-        private @Nullable TwoPhase twoPhase;
-        private @Nullable Outbox outbox;
-        private @Nullable Sagas sagas;
 
         private Builder() {}
 
         /** Sets the lock client. */
         public Builder locks(LockClient client) {
-            locks = client;
+            given.put(PartKey.LOCKS, client);
             return this;
         }
 
@@ -267,7 +242,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
          * @throws ConfigurationException if the tag already has a generator
          */
         public Builder ids(IdGenerator generator) {
-            if (ids.putIfAbsent(generator.tag(), generator) != null) {
+            if (given.putIfAbsent(PartKey.ids(generator.tag()), generator) != null) {
                 throw new ConfigurationException("Two id generators for tag '" + generator.tag() + "'");
             }
             return this;
@@ -275,25 +250,25 @@ public final class Coordkit implements AutoCloseable, OpenParts {
 
         /** Sets the coordinator for TCC transactions (try, confirm, cancel). */
         public Builder tcc(Tcc coordinator) {
-            tcc = coordinator;
+            given.put(PartKey.TCC, coordinator);
             return this;
         }
 
         /** Sets the coordinator for two-phase commit. */
         public Builder twoPhase(TwoPhase coordinator) {
-            twoPhase = coordinator;
+            given.put(PartKey.TWO_PHASE, coordinator);
             return this;
         }
 
         /** Sets the sagas. */
         public Builder sagas(Sagas running) {
-            sagas = running;
+            given.put(PartKey.SAGAS, running);
             return this;
         }
 
         /** Sets the outbox, which also has the inboxes. */
         public Builder outbox(Outbox messages) {
-            outbox = messages;
+            given.put(PartKey.OUTBOX, messages);
             return this;
         }
 
@@ -305,19 +280,14 @@ public final class Coordkit implements AutoCloseable, OpenParts {
          */
         public Coordkit build() {
             if (!required.isEmpty()) {
-                if (locks == null) {
+                if (!(given.get(PartKey.LOCKS) instanceof LockClient locks)) {
                     throw new ConfigurationException("Locks must guarantee " + required + ", but there are no locks");
                 }
                 locks.guarantees().require(required);
             }
-            Map<Class<?>, Object> given = new LinkedHashMap<>();
-            given.put(LockClient.class, locks);
-            given.put(Tcc.class, tcc);
-            given.put(TwoPhase.class, twoPhase);
-            given.put(Sagas.class, sagas);
-            given.put(Outbox.class, outbox);
+
             given.values().removeIf(Objects::isNull);
-            return new Coordkit(new GivenParts(given, Map.copyOf(ids), opened));
+            return new Coordkit(new Assembly(new ServiceDescription(null), given));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit;
 
-import io.coordkit.internal.ModuleVersions;
+import io.coordkit.internal.assembly.Assembly;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.Saga;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +29,18 @@ import org.jspecify.annotations.Nullable;
  * #kit}.
  */
 public final class CoordkitSetup {
-    private final SetupDeclarations declared;
+    private final ServiceDescription declared;
     private volatile @Nullable Coordkit kit;
 
     CoordkitSetup(DataSource database) {
-        declared = new SetupDeclarations(Objects.requireNonNull(database, "database"));
+        declared = new ServiceDescription(Objects.requireNonNull(database, "database"));
     }
 
     /**
      * Names the service. Participants in other processes {@linkplain #asks ask} for outcomes by this name. Use the same
-     * name in all processes of the service. Its transaction log stores the name, and then refuses services with another
-     * one. So each service needs a database or a schema of its own. The default is {@code default}, which is not stored.
+     * name in all processes of the service. The service's transaction logs store the name, and then refuse services with
+     * another one. So do its destinations and sagas while it runs. The setting {@code coordkit.name} does the same. The
+     * default is {@code default}, which is not stored.
      *
      * @param name 1 to 64 printable ASCII characters without spaces
      */
@@ -54,13 +57,25 @@ public final class CoordkitSetup {
 
     /**
      * Adds a participant in another process. If a {@linkplain #saga saga} has a remote step for it, it takes part in
-     * sagas. Otherwise it takes part in TCC transactions. Then also call {@link #listen}, so that it can ask for outcomes.
+     * sagas. Otherwise it takes part in TCC transactions and two-phase commits. Then also call
+     * {@link #listen}, so that it can ask for outcomes.
      *
      * @param url such as {@code http://stock:8080} or {@code grpc://stock:7002}
      * @param access has the secret that the other service requires
      */
     public CoordkitSetup participant(ParticipantType<?, ?> type, String url, ServiceAccess access) {
-        unopened().addRemote(type.name(), new SetupDeclarations.Remote(url, access.shared));
+        unopened().addRemote(type.name(), new ServiceDescription.Remote(url, access.shared));
+        return this;
+    }
+
+    /**
+     * Adds a database for {@linkplain Coordkit#twoPhase two-phase commits}, which use it by this name. The settings below
+     * {@code coordkit.two-phase.databases.NAME} change its limits.
+     *
+     * @param source the driver's own, without a pool
+     */
+    public CoordkitSetup xaDatabase(String name, XADataSource source) {
+        unopened().addXaDatabase(name, source);
         return this;
     }
 
@@ -81,7 +96,7 @@ public final class CoordkitSetup {
      * serves} the name. The URL and the access are as for a participant.
      */
     public CoordkitSetup destination(String name, String url, ServiceAccess access) {
-        unopened().addRemoteDestination(name, new SetupDeclarations.Remote(url, access.shared));
+        unopened().addRemoteDestination(name, new ServiceDescription.Remote(url, access.shared));
         return this;
     }
 
@@ -112,7 +127,7 @@ public final class CoordkitSetup {
      * @param access has the secret that it requires
      */
     public CoordkitSetup asks(String name, String url, ServiceAccess access) {
-        unopened().addAsked(TxnNames.home(name), new SetupDeclarations.Remote(url, access.shared));
+        unopened().addAsked(TxnNames.home(name), new ServiceDescription.Remote(url, access.shared));
         return this;
     }
 
@@ -159,16 +174,16 @@ public final class CoordkitSetup {
      * @throws ConfigurationException if the key does not begin with {@code coordkit.}
      */
     public CoordkitSetup set(String key, String value) {
-        if (!key.startsWith(CoordkitConfig.PREFIX)) {
+        if (!key.startsWith(ServiceDescription.PREFIX)) {
             throw new ConfigurationException(
-                    "The key of a setting must begin with " + CoordkitConfig.PREFIX + ", was '" + key + "'");
+                    "The key of a setting must begin with " + ServiceDescription.PREFIX + ", was '" + key + "'");
         }
         return settings(CoordkitConfig.fromMap(Map.of(key, value)));
     }
 
     /** As {@link #set}, for many settings, such as those of a file. It also takes their client objects. */
     public CoordkitSetup settings(CoordkitConfig config) {
-        unopened().config = declared.config.and(config);
+        config.addTo(unopened());
         return this;
     }
 
@@ -186,15 +201,13 @@ public final class CoordkitSetup {
      * @throws BackendUnreachableException if a store does not answer
      */
     public Coordkit open() {
-        ModuleVersions.requireOneVersion();
-        PartsOnDatabase parts = new PartsOnDatabase(unopened());
-        Coordkit opening = parts.stores().keptFor(new Coordkit(parts));
+        Assembly parts = new Assembly(unopened(), Map.of());
+        Coordkit opening = new Coordkit(parts);
         kit = opening;
         try {
             parts.start();
             return opening;
-        } catch (RuntimeException | Error e) {
-            parts.close();
+        } catch (Throwable e) {
             kit = null;
             throw e;
         }
@@ -214,7 +227,7 @@ public final class CoordkitSetup {
         return opened;
     }
 
-    private SetupDeclarations unopened() {
+    private ServiceDescription unopened() {
         if (kit != null) {
             throw new IllegalStateException("This setup has opened its kit already. Begin again with Coordkit.on");
         }

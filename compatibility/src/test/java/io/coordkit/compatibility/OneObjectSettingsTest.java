@@ -21,6 +21,7 @@ import io.coordkit.txn.http.HttpAccess;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.net.InetSocketAddress;
+import java.net.URL;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -171,9 +172,6 @@ class OneObjectSettingsTest {
                 mistake(
                         "Call listen",
                         setup -> setup.serve(STOCK, Bookshop.stock()).asksNobody()),
-                mistake(
-                        "nobody would call",
-                        setup -> setup.participant(STOCK, Bookshop.stock()).listen(ANY_PORT, ACCESS)),
                 mistake("serves no participant", setup -> setup.asks("shop", URL, ACCESS)),
                 mistake(
                         "declared twice",

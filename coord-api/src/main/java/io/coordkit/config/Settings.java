@@ -3,6 +3,7 @@ package io.coordkit.config;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.config.internal.SpellingSuggestion;
+import io.coordkit.internal.assembly.PartContext;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings whose keys begin with a common prefix. The values are stored as text, and each method for reading
@@ -40,6 +42,7 @@ public final class Settings {
     private final Map<String, String> defaults;
     private final Set<String> read;
     private final Map<String, Object> clients;
+    private final @Nullable PartContext context;
 
     /**
      * @param prefix the beginning that was removed from all keys; messages put it back. Empty or ending in a dot
@@ -47,7 +50,7 @@ public final class Settings {
      *     converted to text
      */
     public Settings(String prefix, Map<String, ?> values) {
-        this(prefix, SettingText.ofAll(prefix, values), Map.of(), ConcurrentHashMap.newKeySet(), Map.of());
+        this(prefix, SettingText.ofAll(prefix, values), Map.of(), ConcurrentHashMap.newKeySet(), Map.of(), null);
     }
 
     private Settings(
@@ -55,12 +58,24 @@ public final class Settings {
             Map<String, String> values,
             Map<String, String> defaults,
             Set<String> read,
-            Map<String, Object> clients) {
+            Map<String, Object> clients,
+            @Nullable PartContext context) {
         this.prefix = prefix;
         this.values = values;
         this.defaults = defaults;
         this.read = read;
         this.clients = clients;
+        this.context = context;
+    }
+
+    /** Internal: applications should not call this method. */
+    public Settings withContext(PartContext ofPart) {
+        return new Settings(prefix, values, defaults, read, clients, ofPart);
+    }
+
+    /** Internal: applications should not call this method. */
+    public PartContext context() {
+        return context == null ? PartContext.alone() : context;
     }
 
     /**
@@ -70,7 +85,7 @@ public final class Settings {
      * @param objects the client objects by name, such as {@code redis}
      */
     public Settings withClients(Map<String, ?> objects) {
-        return new Settings(prefix, values, defaults, read, Map.copyOf(objects));
+        return new Settings(prefix, values, defaults, read, Map.copyOf(objects), context);
     }
 
     /**
@@ -101,7 +116,8 @@ public final class Settings {
     public Settings below(String name) {
         Map<String, String> cut = cut(values, name);
         cut.keySet().forEach(key -> read.add(name + "." + key));
-        return new Settings(prefix + name + ".", cut, cut(defaults, name), ConcurrentHashMap.newKeySet(), clients);
+        return new Settings(
+                prefix + name + ".", cut, cut(defaults, name), ConcurrentHashMap.newKeySet(), clients, context);
     }
 
     private static Map<String, String> cut(Map<String, String> all, String name) {
@@ -122,7 +138,7 @@ public final class Settings {
     public Settings withDefaults(Map<String, String> others) {
         Map<String, String> all = new TreeMap<>(defaults);
         all.putAll(others);
-        return new Settings(prefix, values, Map.copyOf(all), read, clients);
+        return new Settings(prefix, values, Map.copyOf(all), read, clients, context);
     }
 
     /** Returns the whole key of a setting, for example {@code coordkit.locks.uri} for {@code uri}. For messages. */

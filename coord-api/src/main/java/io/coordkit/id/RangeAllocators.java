@@ -4,8 +4,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.id.spi.RangeAllocatorProvider;
-import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.assembly.PartContext;
 import java.util.Optional;
 
 /** Opens {@link RangeAllocator}s by URI. */
@@ -26,7 +26,10 @@ public final class RangeAllocators {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static RangeAllocator open(String uri, Settings settings) {
-        return Stores.opening("ids").open(uri, settings, "", () -> connect(uri, settings));
+        PartContext context = settings.context().orNamed("ids");
+        RangeAllocator opened = connect(uri, settings.withContext(context));
+        context.usesStore(uri, settings, "");
+        return opened;
     }
 
     private static RangeAllocator connect(String uri, Settings settings) {

@@ -5,8 +5,8 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.id.spi.WorkerLeaseProvider;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.assembly.PartContext;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.InstantSource;
@@ -33,7 +33,10 @@ public final class WorkerLeases {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static WorkerLeaseSource open(String uri, Settings settings) {
-        return Stores.opening("ids").open(uri, settings, "worker-", () -> connect(uri, settings));
+        PartContext context = settings.context().orNamed("ids");
+        WorkerLeaseSource opened = connect(uri, settings.withContext(context));
+        context.usesStore(uri, settings, "worker-");
+        return opened;
     }
 
     private static WorkerLeaseSource connect(String uri, Settings settings) {

@@ -1,7 +1,6 @@
 package io.coordkit.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.Settings;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,8 +14,6 @@ import javax.sql.DataSource;
  * for transactions and a framework. The default methods describe an application without one. Thread-safe.
  */
 public interface ApplicationFramework {
-    /** The name under which a framework passes itself among the clients of the settings. */
-    String CLIENT = "coordkit.framework";
 
     /** The message of {@link #requireNotEnded}. */
     String ENDED = "A message, a saga or the id of an inbox cannot be stored, because the connection's transaction"
@@ -28,12 +25,6 @@ public interface ApplicationFramework {
                 .findFirst()
                 .or(() -> ServiceLoader.load(ApplicationFramework.class).findFirst())
                 .orElseGet(() -> new ApplicationFramework() {});
-    }
-
-    /** Returns the framework that opens a part with these settings, or else that on the class path. */
-    static ApplicationFramework of(Settings settings) {
-        return HiddenClients.find(settings, CLIENT, ApplicationFramework.class)
-                .orElseGet(ApplicationFramework::onClassPath);
     }
 
     /** Whether deliveries and steps may begin. While they may not, messages and sagas are only stored. */

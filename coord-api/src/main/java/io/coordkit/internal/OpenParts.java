@@ -6,4 +6,7 @@ import java.util.List;
 public interface OpenParts {
     /** Returns the lock client, id generators, coordinators, sagas, outbox and participants that are open now. */
     List<Object> openParts();
+
+    /** Returns the stores of the parts that the kit itself has opened. */
+    List<StoreUse> openStores();
 }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -43,6 +44,7 @@ public final class WorkGate {
     private final boolean isForCallers;
     private final Set<Pass> passes = ConcurrentHashMap.newKeySet();
     private volatile boolean isOpen = true;
+    private volatile boolean isHeld;
     private volatile boolean hasExpiredWork;
     private volatile boolean isAwaited;
 
@@ -101,8 +103,15 @@ public final class WorkGate {
         }
     }
 
+    /** Whether the part may begin work by itself. */
     public boolean isOpen() {
-        return isOpen;
+        return isOpen && !isHeld;
+    }
+
+    /** Keeps the part from beginning work by itself until this start has succeeded. */
+    public void opensWith(CompletionStage<?> start) {
+        isHeld = true;
+        start.thenRun(() -> isHeld = false);
     }
 
     /** Whether a close has stopped waiting for some work. */

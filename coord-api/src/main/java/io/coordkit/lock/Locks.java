@@ -4,9 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.DryRun;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.Stores;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -48,6 +46,10 @@ public final class Locks {
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static LockClient open(String uri, Settings settings, CoordObserver observer) {
+        return connect(uri, settings.withContext(settings.context().orNamed("locks")), observer);
+    }
+
+    private static LockClient connect(String uri, Settings settings, CoordObserver observer) {
         ModuleVersions.requireOneVersion();
         Optional<Object> client = settings.client(uri);
         Supplier<LockBackend> store = client.isPresent()
@@ -60,9 +62,11 @@ public final class Locks {
                 : byUri(uri, settings);
         LockOptions options = options(settings);
         Set<LockGuarantee> required = Set.copyOf(settings.choices("require", LockGuarantee.class));
-        Stores.Part part = Stores.opening("locks");
-        Supplier<LockBackend> checked =
-                () -> part.open(uri, settings, "", () -> checked(VersionConflict.explaining(store), options, required));
+        Supplier<LockBackend> checked = () -> {
+            LockBackend opened = checked(VersionConflict.explaining(store), options, required);
+            settings.context().usesStore(uri, settings, "");
+            return opened;
+        };
         boolean lazy = settings.flag("lazy").orElse(false);
         LockBackend backend;
         try {
@@ -75,10 +79,7 @@ public final class Locks {
             backend = new LazyBackend(
                     client.flatMap(BackendNames::ofClient).orElseGet(() -> BackendNames.ofAddress(uri)), checked);
         }
-        if (DryRun.isOn()) {
-            backend.close();
-            DryRun.end(settings);
-        }
+
         return new BackendLockClient(backend, options, LockRuntime.standard(observer));
     }
 

@@ -47,7 +47,9 @@ public record StoreUri<P>(P provider, String text) {
             "http",
             "-http",
             "grpc",
-            "-grpc");
+            "-grpc",
+            "kafka",
+            "-kafka");
 
     /**
      * Lets the right module use a client object of the application.

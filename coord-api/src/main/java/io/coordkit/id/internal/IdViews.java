@@ -6,7 +6,7 @@ import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
-import io.coordkit.internal.ReadOnlyOpening;
+import io.coordkit.internal.assembly.PartContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -20,7 +20,7 @@ public final class IdViews {
         /**
          * Returns a view that connects to the store at its first use.
          *
-         * @param settings have the mark of {@link ReadOnlyOpening}
+         * @param settings are {@linkplain PartContext#isReadOnly read-only}
          */
         IdView view(String tag, Settings settings);
     }
@@ -46,7 +46,7 @@ public final class IdViews {
         for (IdGeneratorProvider provider : ServiceLoader.load(IdGeneratorProvider.class)) {
             if (provider instanceof Provider views
                     && SpellingSuggestion.plain(provider.type()).equals(SpellingSuggestion.plain(type))) {
-                return views.view(tag, ReadOnlyOpening.mark(settings));
+                return views.view(tag, PartContext.inspecting(settings));
             }
         }
         return new Unknown(tag, type);

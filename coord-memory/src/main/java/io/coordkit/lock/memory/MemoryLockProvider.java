@@ -2,7 +2,6 @@ package io.coordkit.lock.memory;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.DryRun;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -44,7 +43,7 @@ public final class MemoryLockProvider implements LockBackendProvider {
         Path eraFile = settings.text("era-file")
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .orElse(null);
-        if (DryRun.isOn()) {
+        if (settings.context().isCheck()) {
             return start(name, null).backend(); // the file counts real starts only
         }
         Shared shared = STORES.computeIfAbsent(name, key -> new Shared(start(key, eraFile), eraFile));

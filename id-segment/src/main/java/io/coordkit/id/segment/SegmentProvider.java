@@ -10,8 +10,8 @@ import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.DryRun;
 import io.coordkit.internal.LazyStoreConnection;
+import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -19,12 +19,13 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Creates generators of type {@code segment}, see {@link SegmentIds}. Each generator has its own
  * {@link RangeAllocator}, which is closed with the generator.
  */
-public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provider {
+public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
 
     /** Called by {@link java.util.ServiceLoader}. */
     public SegmentProvider() {}
@@ -36,22 +37,30 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
 
     @Override
     public IdGenerator open(String tag, Settings settings, CoordObserver observer) {
-        try {
+        return PartProvider.open(forTag(tag), settings, observer);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public PartProvider<IdGenerator> forTag(String tag) {
+        return (settings, observer, opened) -> explained(tag, () -> {
             IdTags.require(tag);
             SegmentOptions options = options(settings);
             Optional<Integer> digits = digits(settings);
             ZoneId zone = zone(settings.text("zone").orElse("UTC"));
             RangeAllocator allocator = allocator(settings, digits);
-            try {
-                Segments segments = Segments.over(allocator, options, observer);
-                DryRun.end(settings);
-                IdGenerator ids =
-                        digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
-                return new OwningIds(ids, segments, allocator);
-            } catch (RuntimeException e) {
-                allocator.close();
-                throw e;
-            }
+            opened.push(allocator::close);
+            Segments segments = Segments.over(allocator, options, observer);
+            opened.push(segments::close);
+            Supplier<IdGenerator> ids =
+                    () -> digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
+            return () -> new OwningIds(explained(tag, ids), segments, allocator);
+        });
+    }
+
+    private static <T> T explained(String tag, Supplier<T> step) {
+        try {
+            return step.get();
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException("Ids '" + tag + "': " + e.getMessage(), e);
         }

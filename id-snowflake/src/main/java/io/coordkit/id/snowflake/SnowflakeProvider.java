@@ -9,8 +9,8 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
-import io.coordkit.internal.DryRun;
 import io.coordkit.internal.LazyStoreConnection;
+import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * {@link SnowflakeOptions}</td></tr>
  * </table>
  */
-public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Provider {
+public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
 
     /** Called by {@link java.util.ServiceLoader}. */
     public SnowflakeProvider() {}
@@ -56,20 +56,21 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
 
     @Override
     public IdGenerator begin(String tag, Settings settings, CoordObserver observer) {
-        return explained(tag, () -> {
+        return PartProvider.open(forTag(tag), settings, observer);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public PartProvider<IdGenerator> forTag(String tag) {
+        return (settings, observer, opened) -> explained(tag, () -> {
+            IdTags.require(tag);
             SnowflakeOptions options = options(settings);
             WorkerLeaseSource source = source(tag, settings, options.layout());
-            try {
-                if (DryRun.isOn()) {
-                    IdTags.require(tag);
-                    options.requireTime(Instant.now());
-                    DryRun.end(settings);
-                }
-                return SnowflakeIds.begin(tag, source, options, observer, source::close);
-            } catch (RuntimeException e) {
-                source.close();
-                throw e;
+            opened.push(source::close);
+            if (settings.context().isCheck()) {
+                options.requireTime(Instant.now()); // a start takes the time from the store
             }
+            return () -> explained(tag, () -> SnowflakeIds.begin(tag, source, options, observer, source::close));
         });
     }
 

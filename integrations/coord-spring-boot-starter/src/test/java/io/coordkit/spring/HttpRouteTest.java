@@ -20,10 +20,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.Ordered;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.web.SecurityFilterChain;
@@ -125,6 +128,20 @@ class HttpRouteTest {
                         "coordkit.tcc.home=orders")
                 .properties(properties)
                 .run();
+    }
+
+    @Test
+    void aSecondStart_thatFailsOnItsPort_replacesNoCoordinator() {
+        try (ConfigurableApplicationContext running = start(Application.class, "coordkit.tcc.name=pod-0")) {
+            JdbcTemplate sql = new JdbcTemplate(running.getBean(DataSource.class));
+            List<String> before = sql.queryForList("SELECT coordinator FROM coordkit_txn_coordinator", String.class);
+
+            assertThatThrownBy(() -> start(Application.class, "coordkit.tcc.name=pod-0"))
+                    .hasStackTraceContaining(Integer.toString(port));
+
+            assertThat(sql.queryForList("SELECT coordinator FROM coordkit_txn_coordinator", String.class))
+                    .isEqualTo(before);
+        }
     }
 
     private URI url(String path) {

@@ -3,6 +3,7 @@ package io.coordkit.spring;
 import io.coordkit.Coordkit;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
@@ -44,7 +45,6 @@ import org.springframework.util.ClassUtils;
 public class CoordkitAutoConfiguration {
     static final String PARTS = "coordkitParts";
     private static final String LOCKS = "coordkitLocks";
-    private static final String TWO_PHASE = "coordkitTwoPhase";
 
     /** Is created at the start. With lazy initialization, locks and ids are created by their first caller. */
     @Bean
@@ -65,7 +65,8 @@ public class CoordkitAutoConfiguration {
                 SettingSource.readAndWarn(environment),
                 new ApplicationClients(beans, environment),
                 CompositeObserver.of(observers.orderedStream().toList()),
-                threads);
+                threads,
+                new StartOrder(beans, environment));
     }
 
     @Bean(LOCKS)
@@ -79,9 +80,8 @@ public class CoordkitAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnPart("coordkit.tcc")
     Tcc tcc(CoordkitParts parts, ObjectProvider<ServedParticipants> own) {
-        Map<String, BranchEndpoint> local =
-                own.stream().findAny().map(ServedParticipants::byName).orElse(Map.of());
-        Tcc tcc = parts.tcc(BeanNames.TCC, local);
+        Map<String, BranchEndpoint> local = endpoints(own);
+        Tcc tcc = parts.coordinator(PartKey.TCC, BeanNames.TCC, local);
         return ClassUtils.isPresent(
                         "org.springframework.transaction.interceptor.TransactionAspectSupport",
                         CoordkitAutoConfiguration.class.getClassLoader())
@@ -89,11 +89,15 @@ public class CoordkitAutoConfiguration {
                 : tcc;
     }
 
-    @Bean(TWO_PHASE)
+    @Bean(BeanNames.TWO_PHASE)
     @ConditionalOnMissingBean
     @ConditionalOnPart("coordkit.two-phase")
-    TwoPhase twoPhase(CoordkitParts parts) {
-        return parts.twoPhase(TWO_PHASE);
+    TwoPhase twoPhase(CoordkitParts parts, ObjectProvider<ServedParticipants> own) {
+        return parts.coordinator(PartKey.TWO_PHASE, BeanNames.TWO_PHASE, endpoints(own));
+    }
+
+    private static Map<String, BranchEndpoint> endpoints(ObjectProvider<ServedParticipants> own) {
+        return own.stream().findAny().map(ServedParticipants::byName).orElse(Map.of());
     }
 
     /** The starters show it in the health of the application. */

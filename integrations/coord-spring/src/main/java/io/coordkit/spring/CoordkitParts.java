@@ -1,21 +1,20 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.Coordkit;
-import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartKey;
+import io.coordkit.internal.assembly.PartOpener;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;
-import io.coordkit.outbox.internal.KafkaSettings;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.TwoPhase;
+import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpoint;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -28,58 +27,59 @@ final class CoordkitParts {
     private final ApplicationClients clients;
     private final CoordObserver observer;
     private final Threads threads;
+    private final StartOrder order;
     private final Stores stores = new Stores();
 
     /** @param threads have the inheritable values of the thread that started the application */
-    CoordkitParts(Map<String, String> settings, ApplicationClients clients, CoordObserver observer, Threads threads) {
+    CoordkitParts(
+            Map<String, String> settings,
+            ApplicationClients clients,
+            CoordObserver observer,
+            Threads threads,
+            StartOrder order) {
         this.settings = settings;
         this.clients = clients;
         this.observer = observer;
         this.threads = threads;
-        refuseUnknownParts();
-    }
-
-    private void refuseUnknownParts() {
-        Map<String, String> others = new TreeMap<>(settings);
-        others.keySet().removeIf(key -> SettingSource.PARTS.stream().anyMatch(key::startsWith));
-        Coordkit.open(CoordkitConfig.fromMap(others)).close();
+        this.order = order;
+        new PartSettings(ServiceDescription.of(settings)).refuseUnknownParts();
     }
 
     LockClient locks(String bean) {
-        return open("coordkit.locks.", bean).locks();
+        return open(PartKey.LOCKS, describe("locks", bean));
     }
 
     /** Called through the bean definitions of {@link IdRegistrar}. */
     IdGenerator ids(String tag, String bean) {
-        return open("coordkit.ids." + tag + ".", bean).ids(tag);
+        return open(PartKey.ids(tag), describe("ids." + tag, bean));
     }
 
     /** @param local the application's own participants, by their names */
-    Tcc tcc(String bean, Map<String, BranchEndpoint> local) {
-        Map<String, Object> given = new HashMap<>();
-        local.forEach((name, endpoint) -> {
+    <T extends TxnService> T coordinator(PartKey<T> part, String bean, Map<String, BranchEndpoint> local) {
+        for (String name : local.keySet()) {
             String key = "coordkit.tcc.participants." + name;
-            if (settings.containsKey(key)) {
+            if (part.equals(PartKey.TCC) && settings.containsKey(key)) {
                 throw new ConfigurationException(key + " is set, but a bean with @Participant has that name, and the"
                         + " coordinator knows it already. Remove the property, or rename the participant");
             }
-            given.put(key, endpoint);
-        });
-        return open("coordkit.tcc.", bean, given, Map.of()).tcc();
-    }
-
-    TwoPhase twoPhase(String bean) {
-        return open("coordkit.two-phase.", bean).twoPhase();
+        }
+        ServiceDescription service = describe(part.name(), bean);
+        service.endpoints.putAll(local);
+        if (isSet("coordkit." + part.name() + ".name")) {
+            order.beforeNamedCoordinator();
+        }
+        return open(part, service);
     }
 
     /** Opens the outbox or the sagas. */
-    Coordkit hosted(String part, String bean, ApplicationFramework host) {
+    <T extends AutoCloseable> T hosted(PartKey<T> part, String bean, ApplicationFramework host) {
         boolean usesKafka = settings.entrySet().stream()
-                .anyMatch(setting -> setting.getKey().startsWith(part + ".destinations.")
+                .anyMatch(setting -> setting.getKey().startsWith("coordkit." + part.name() + ".destinations.")
                         && setting.getValue().matches("\\s*kafka:[^/].*"));
-        // Beans are found on this thread. The one that opens the part would wait for Spring's lock.
-        KafkaSettings kafka = new KafkaSettings(usesKafka ? clients.kafkaProducer() : Map.of());
-        return open(part + ".", bean, Map.of(), Map.of(ApplicationFramework.CLIENT, host, KafkaSettings.CLIENT, kafka));
+        ServiceDescription service = describe(part.name(), bean);
+        service.framework = host;
+        service.kafkaProducer.putAll(usesKafka ? clients.kafkaProducer() : Map.of());
+        return open(part, service);
     }
 
     /** Returns the data source of the outbox or the sagas. Null if their database is no bean. */
@@ -102,33 +102,29 @@ final class CoordkitParts {
         return settings.containsKey(key);
     }
 
-    private Coordkit open(String prefix, String bean) {
-        return open(prefix, bean, Map.of(), Map.of());
-    }
-
     /**
+     * Describes the application, with the clients of one part. Beans are found on this thread, because the one that opens
+     * the part would wait for Spring's lock.
+     *
      * @param bean the name of the bean that is created
-     * @param given clients by the keys of the further settings that they are the values of
-     * @param more clients by their names, to which no setting refers
      */
-    private Coordkit open(String prefix, String bean, Map<String, Object> given, Map<String, Object> more) {
-        Map<String, String> own = new TreeMap<>(settings);
-        own.keySet().removeIf(key -> !key.startsWith(prefix) && !SettingSource.FOR_ALL_PARTS.contains(key));
-        Map<String, Object> used = new HashMap<>(more);
-        used.put(Stores.CLIENT, stores);
-        own.forEach((key, value) -> {
-            if (value.startsWith(ApplicationClients.PREFIX)) {
+    ServiceDescription describe(String part, String bean) {
+        Map<String, Object> used = new HashMap<>();
+        settings.forEach((key, value) -> {
+            if (key.startsWith("coordkit." + part + ".") && value.startsWith(ApplicationClients.PREFIX)) {
                 String name = value.substring(ApplicationClients.PREFIX.length());
                 Object client = clients.find(key, value, bean);
                 used.put(name, client);
                 clients.address(client).ifPresent(address -> stores.locate(value, address));
             }
         });
-        given.forEach((key, client) -> {
-            own.put(key, ApplicationClients.PREFIX + key);
-            used.put(key, client);
-        });
-        return threads.call(
-                "coordkit-open", () -> Coordkit.open(CoordkitConfig.fromMap(own).withClients(used), observer));
+        ServiceDescription service = new ServiceDescription(null).addSettings(settings, used);
+        service.observer = observer;
+        service.stores = stores;
+        return service;
+    }
+
+    private <T extends AutoCloseable> T open(PartKey<T> part, ServiceDescription service) {
+        return threads.call("coordkit-open", () -> new PartOpener(new PartSettings(service)).open(part));
     }
 }

@@ -1,15 +1,17 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.assembly.PartKey;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.participant.ServedParticipants;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.TxnHandler;
 import io.coordkit.txn.http.TxnServlet;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import jakarta.servlet.DispatcherType;
@@ -19,6 +21,7 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -106,8 +109,13 @@ final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartIni
                 beans.getBeanProvider(ServedParticipants.class).getIfAvailable();
         Map<String, BranchEndpoint> participants = served == null ? Map.of() : served.byName();
         Map<String, InquiryEndpoint> homes = new TreeMap<>();
-        addHome(Tcc.class, "coordkit.tcc.home", homes);
-        addHome(TwoPhase.class, "coordkit.two-phase.home", homes);
+        PartSettings settings =
+                new PartSettings(ServiceDescription.of(SettingSource.read(beans.getBean(Environment.class))));
+        for (PartKey<? extends TxnService> part : List.of(PartKey.TCC, PartKey.TWO_PHASE)) {
+            beans.getBeanProvider(part.type())
+                    .ifUnique(coordinator ->
+                            homes.merge(settings.home(part.name()), coordinator.inquiries(), NamedLogs::either));
+        }
         ServedBeans more = new ServedBeans(beans, properties);
         Map<String, SagaEndpoint> ofSagas = more.sagaParticipants();
         Map<String, Destination> destinations = more.destinations();
@@ -125,20 +133,6 @@ final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartIni
                     ofSagas.keySet(),
                     destinations.keySet());
         }
-    }
-
-    private void addHome(Class<? extends TxnService> type, String key, Map<String, InquiryEndpoint> homes) {
-        String given = text(key, "").strip();
-        String home = given.isEmpty() ? "default" : given;
-        beans.getBeanProvider(type).ifUnique(coordinator -> {
-            if (homes.putIfAbsent(home, coordinator.inquiries()) != null) {
-                log.warn(
-                        "Both coordinators call their log '{}', so only that of TCC answers inquiries over HTTP."
-                                + " If the logs are different, set {} to another name",
-                        home,
-                        key);
-            }
-        });
     }
 
     private void answer(ServletRequest request, ServletResponse response) throws ServletException, IOException {

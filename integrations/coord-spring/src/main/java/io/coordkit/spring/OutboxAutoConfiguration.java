@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
@@ -29,7 +30,7 @@ class OutboxAutoConfiguration {
     static class FromProperties {
         @Bean(OUTBOX)
         Outbox outbox(CoordkitParts parts, @Qualifier(HOST) BackgroundWorkLifecycle host) {
-            return parts.hosted(PREFIX, OUTBOX, host).outbox();
+            return parts.hosted(PartKey.OUTBOX, OUTBOX, host);
         }
 
         @Bean(HOST)

@@ -11,7 +11,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
 
 /** Opens the beans with {@link Participant}. */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
@@ -35,10 +34,8 @@ public class ParticipantAutoConfiguration {
     @Lazy(false)
     @DependsOnDatabaseInitialization
     ParticipantOpener participantOpener(
-            ServedParticipants served,
-            ConfigurableListableBeanFactory beans,
-            Environment environment,
-            Threads threads) {
-        return new ParticipantOpener(served, beans, environment, threads);
+            ServedParticipants served, ConfigurableListableBeanFactory beans, CoordkitParts parts, Threads threads) {
+        return new ParticipantOpener(
+                served, beans, () -> parts.describe("participants", ParticipantOpener.NAME), threads);
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.Sagas;
@@ -26,7 +27,7 @@ class SagaAutoConfiguration {
     static class FromProperties {
         @Bean(SAGAS)
         Sagas sagas(CoordkitParts parts, @Qualifier(HOST) BackgroundWorkLifecycle host) {
-            return parts.hosted(PREFIX, SAGAS, host).sagas();
+            return parts.hosted(PartKey.SAGAS, SAGAS, host);
         }
 
         @Bean(HOST)

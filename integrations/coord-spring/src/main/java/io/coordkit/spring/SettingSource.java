@@ -30,7 +30,13 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 final class SettingSource {
     static final String IDS = "coordkit.ids.";
     static final List<String> PARTS = List.of(
-            "coordkit.locks.", IDS, "coordkit.tcc.", "coordkit.two-phase.", "coordkit.outbox.", "coordkit.sagas.");
+            "coordkit.locks.",
+            IDS,
+            "coordkit.tcc.",
+            "coordkit.two-phase.",
+            "coordkit.outbox.",
+            "coordkit.sagas.",
+            "coordkit.participants.");
     static final Set<String> FOR_ALL_PARTS = CommonSetting.TABLE.rows().keySet();
     private static final String NAME = "coordkit." + CommonSetting.NAME.name();
 

@@ -2,7 +2,6 @@ package io.coordkit.lock.redis;
 
 import io.coordkit.config.Settings;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.redis.internal.PrefixedConnection;
@@ -32,7 +31,8 @@ public final class RedisLockProvider implements LockBackendProvider {
         return RedisLockOpener.open(
                 RedisAddress.of(uri),
                 settings,
-                settings.flag("eviction-allowed").orElse(false) || ReadOnlyOpening.isOn(settings));
+                settings.flag("eviction-allowed").orElse(false)
+                        || settings.context().isReadOnly());
     }
 
     @Override

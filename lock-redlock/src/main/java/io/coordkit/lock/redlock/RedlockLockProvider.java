@@ -4,7 +4,6 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.TlsSettings;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -54,6 +53,6 @@ public final class RedlockLockProvider implements LockBackendProvider {
                 tls,
                 KeyPrefix.of(settings, ""),
                 settings.text("client"),
-                !ReadOnlyOpening.isOn(settings));
+                !settings.context().isReadOnly());
     }
 }

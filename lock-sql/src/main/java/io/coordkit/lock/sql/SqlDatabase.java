@@ -1,5 +1,6 @@
 package io.coordkit.lock.sql;
 
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.OwnPool;
@@ -14,7 +15,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -66,35 +66,38 @@ final class SqlDatabase implements AutoCloseable {
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
     static SqlDatabase open(DataSource source, Optional<String> schema, Runnable onClose) {
-        return open(source, client -> client.start(schema, LockRows::prepare), PLACE, onClose);
+        return open(source, schema, PartContext.alone(), PLACE, onClose);
+    }
+
+    static SqlDatabase open(DataSource source, Optional<String> schema, PartContext context) {
+        return open(source, schema, context, PLACE, () -> {});
     }
 
     /** As {@link #open}, with a connection pool of its own. */
     static SqlDatabase connect(String url, DriverLogin login, Optional<String> schema) {
-        return withOwnPool(url, login, client -> client.start(schema, LockRows::prepare));
+        return connect(url, login, schema, PartContext.alone());
     }
 
-    /** As {@link #connect}, for an operator's tool. The table must exist. */
-    static SqlDatabase inspect(String url, DriverLogin login, Optional<String> schema) {
-        return withOwnPool(UrlSource.existing(url), login, client -> client.inspect(schema, LockRows::prepare));
-    }
-
-    private static SqlDatabase withOwnPool(String url, DriverLogin login, Function<SqlClient, LockRows> start) {
+    static SqlDatabase connect(String url, DriverLogin login, Optional<String> schema, PartContext context) {
         String place = PLACE + " " + JdbcUrl.place(url);
-        UrlSource source = new UrlSource(url, login, CONNECT_TIMEOUT, SOCKET_TIMEOUT);
+        UrlSource source = new UrlSource(
+                context.isReadOnly() ? UrlSource.existing(url) : url, login, CONNECT_TIMEOUT, SOCKET_TIMEOUT);
         OwnPool pool = OwnPool.open(source, NAME, MOST_CONNECTIONS, CONNECT_TIMEOUT, place);
         try {
-            return open(pool, start, place, pool::close);
-        } catch (RuntimeException e) {
+            return open(pool, schema, context, place, pool::close);
+        } catch (Throwable e) {
             pool.close();
             throw e;
         }
     }
 
     private static SqlDatabase open(
-            DataSource source, Function<SqlClient, LockRows> start, String place, Runnable onClose) {
-        SqlClient client = new SqlClient(source, place);
-        SqlDatabase database = new SqlDatabase(client, start.apply(client), place, onClose);
+            DataSource source, Optional<String> schema, PartContext context, String place, Runnable onClose) {
+        SqlClient client = new SqlClient(source, place, context);
+        LockRows rows = context.isReadOnly()
+                ? client.inspect(schema, LockRows::prepare)
+                : client.start(schema, LockRows::prepare);
+        SqlDatabase database = new SqlDatabase(client, rows, place, onClose);
         database.renewing.reserve(); // first, because renewals keep a connection of any pool, and that one must count
         database.statements.reserve();
         return database;

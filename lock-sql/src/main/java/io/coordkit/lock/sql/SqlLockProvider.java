@@ -1,7 +1,6 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -29,18 +28,15 @@ public final class SqlLockProvider implements LockBackendProvider {
     /** Accepts every URL that the driver accepts. JDBC URLs need not be valid URIs. */
     @Override
     public LockBackend open(String uri, Settings settings) {
-        DriverLogin login = DriverLogin.of(settings, "", uri);
-        Optional<String> schema = settings.text("schema");
-        return new SqlLockBackend(
-                ReadOnlyOpening.isOn(settings)
-                        ? SqlDatabase.inspect(uri, login, schema)
-                        : SqlDatabase.connect(uri, login, schema));
+        return new SqlLockBackend(SqlDatabase.connect(
+                uri, DriverLogin.of(settings, "", uri), settings.text("schema"), settings.context()));
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(new SqlLockBackend(SqlDatabase.open(dataSource, settings.text("schema"), () -> {})))
+                ? Optional.of(
+                        new SqlLockBackend(SqlDatabase.open(dataSource, settings.text("schema"), settings.context())))
                 : Optional.empty();
     }
 }

@@ -3,7 +3,6 @@ package io.coordkit.lock.zookeeper;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.CallTimeouts;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;
@@ -92,7 +91,7 @@ final class ZooKeeperLockBackend implements LockBackend {
                 ttl,
                 settings,
                 "",
-                own -> ReadOnlyOpening.isOn(settings)
+                own -> settings.context().isReadOnly()
                         ? inspecting(own, ttl, prefix)
                         : over(own.curator(), ttl, prefix, own::close));
     }

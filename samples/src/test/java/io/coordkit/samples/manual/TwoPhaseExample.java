@@ -23,11 +23,11 @@ final class TwoPhaseExample {
 
     private TwoPhaseExample() {}
 
-    static Coordkit open(DataSource database, String ordersUrl, String stockUrl) {
+    static Coordkit open(DataSource database, XADataSource ordersDb, XADataSource stockDb) {
         Coordkit kit = Coordkit.on(database)
-                .set("coordkit.two-phase.home", "shop")
-                .set("coordkit.two-phase.databases.orders.jdbc-url", ordersUrl)
-                .set("coordkit.two-phase.databases.stock.jdbc-url", stockUrl)
+                .name("shop")
+                .xaDatabase("orders", ordersDb)
+                .xaDatabase("stock", stockDb)
                 .open();
         return kit;
     }

@@ -38,7 +38,7 @@ class TwoPhaseExampleTest {
         JdbcDataSource stockDb = database("stock");
         try (Handle orders = Jdbi.open(ordersDb);
                 Handle stock = Jdbi.open(stockDb);
-                Coordkit kit = TwoPhaseExample.open(database("log"), ordersDb.getURL(), stockDb.getURL())) {
+                Coordkit kit = TwoPhaseExample.open(database("log"), ordersDb, stockDb)) {
             orders.execute("CREATE TABLE orders (id BIGINT PRIMARY KEY)");
             stock.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY, available INT)");
             stock.execute("INSERT INTO stock VALUES ('4711', 5)");

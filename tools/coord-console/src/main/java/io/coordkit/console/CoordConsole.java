@@ -3,7 +3,6 @@ package io.coordkit.console;
 import io.coordkit.Coordkit;
 import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.web.ConsoleServer;
-import io.coordkit.internal.Stores;
 import java.io.IOException;
 import java.net.URI;
 
@@ -45,7 +44,7 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     private static CoordConsole start(Coordkit kit, int port, boolean isReadOnly) throws IOException {
-        ApplicationIdentity identity = ApplicationIdentity.ofRunning("", Stores.of(kit)::all);
+        ApplicationIdentity identity = ApplicationIdentity.ofRunning("", kit::openStores);
         return new CoordConsole(ConsoleServer.start(identity, kit, port, isReadOnly));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
-import io.coordkit.internal.Stores;
 import io.coordkit.testkit.server.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,9 +48,8 @@ class SettingsCommandTest {
             pool.addDataSourceProperty("currentSchema", database.name());
             try (Coordkit kit =
                     Coordkit.open(CoordkitConfig.fromProperties(settings).withClients(Map.of("database", pool)))) {
-                List<String> logged = Stores.of(kit).all().stream()
-                        .map(use -> "Store of " + use)
-                        .toList();
+                List<String> logged =
+                        kit.openStores().stream().map(use -> "Store of " + use).toList();
 
                 assertThat(logged)
                         .hasSize(7)

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +29,7 @@ final class DatabaseOpener {
             Collection<XaDatabase> databases,
             Map<String, String> schemas,
             String logIdentity,
+            PartContext context,
             Map<String, OpenDatabase> opened) {
         Threads threads = Threads.ofOpener();
         List<CompletableFuture<Void>> opening = databases.stream()
@@ -35,7 +37,10 @@ final class DatabaseOpener {
                         () -> opened.put(
                                 database.name(),
                                 OpenDatabase.openWhenAvailable(
-                                        database, logIdentity, Optional.ofNullable(schemas.get(database.name())))),
+                                        database,
+                                        logIdentity,
+                                        Optional.ofNullable(schemas.get(database.name())),
+                                        context)),
                         task -> threads.start("coordkit-2pc-open-" + database.name(), task)))
                 .toList();
         List<RuntimeException> failures = new ArrayList<>();

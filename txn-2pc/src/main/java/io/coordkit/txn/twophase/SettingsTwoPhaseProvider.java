@@ -2,8 +2,11 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.assembly.PartProvider;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.EmbeddedFiles;
@@ -15,15 +18,18 @@ import io.coordkit.txn.coordinator.CoordinatorSettings;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TwoPhaseProvider;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.sql.XADataSource;
 
@@ -32,7 +38,7 @@ import javax.sql.XADataSource;
  * coordinator opens its transaction log itself, and closes it at the end.
  */
 @SuppressWarnings("deprecation")
-public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAccess.Provider {
+public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAccess.Provider, PartProvider<TwoPhase> {
     private static final String PREFIX = "coordkit.two-phase";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
@@ -42,14 +48,22 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
 
     @Override
     public TwoPhase open(Settings settings, CoordObserver observer) {
-        Deque<Runnable> opened = new ArrayDeque<>();
+        return PartProvider.open(this, settings, observer);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public Supplier<TwoPhase> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
+        PartContext context = settings.context();
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder();
         try {
             settings.duration("scan-every").ifPresent(builder::scanEvery);
             settings.flag("one-phase").filter(wanted -> wanted).ifPresent(wanted -> builder.onePhase());
             Optional<String> schema = settings.text("schema");
             Settings databases = settings.below("databases");
-            for (String name : databases.names()) {
+            Set<String> names = new TreeSet<>(databases.names());
+            names.addAll(context.service().xaDatabases.keySet());
+            for (String name : names) {
                 Settings own = databases.below(name);
                 XaDatabase database = database(name, own, url -> url);
                 own.text("schema")
@@ -59,16 +73,19 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 own.refuseUnread();
             }
             databases.refuseUnread();
-            CoordinatorSettings.apply(
-                    builder, PREFIX, settings, observer, opened); // last, because a dry run ends there
-            return builder.open();
+            CoordinatorSettings.apply(builder, PREFIX, settings, observer, opened);
+            settings.text("name").ifPresent(name -> builder.name(apartFromTcc(name, context)));
+            return () -> builder.open(context);
         } catch (IllegalArgumentException e) {
-            CoordinatorSettings.closeAll(opened);
             throw new ConfigurationException(PREFIX + ": " + e.getMessage(), e);
-        } catch (RuntimeException e) {
-            CoordinatorSettings.closeAll(opened);
-            throw e;
         }
+    }
+
+    /** Both coordinators may have the name of their pod. On one log, the second one would then replace the first. */
+    private static String apartFromTcc(String name, PartContext context) {
+        boolean isTaken =
+                new PartSettings(context.service()).of("tcc").text("name").equals(Optional.of(name));
+        return isTaken ? BranchXid.fittingName("", name + "+xa") : name;
     }
 
     /** Internal: {@code coordctl} calls this. */
@@ -77,7 +94,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         Settings all = settings.below("databases");
         List<DetachedDatabases.Database> databases = new ArrayList<>();
         for (String name : all.names()) {
-            Settings own = ReadOnlyOpening.mark(all.below(name));
+            Settings own = PartContext.inspecting(all.below(name));
             databases.add(new DetachedDatabases.Database(
                     database(name, own, url -> EmbeddedFiles.existing(url, false)),
                     database(name, own, url -> EmbeddedFiles.existing(url, true)),
@@ -88,10 +105,16 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
     }
 
     private static XaDatabase database(String name, Settings settings, UnaryOperator<String> address) {
-        String url = address.apply(settings.requireText("jdbc-url"));
+
         Duration answerTimeout = settings.duration("answer-timeout").orElse(ANSWER_TIMEOUT);
-        XaDatabase database =
-                XaDatabase.of(name, source(name, url, answerTimeout, settings)).withAnswerTimeout(answerTimeout);
+        ServiceDescription service = settings.context().service();
+        XADataSource source = service.xaDatabases.get(name);
+        if (source == null) {
+            source = source(name, address.apply(settings.requireText("jdbc-url")), answerTimeout, settings);
+        } else {
+            new PartSettings(service).refuseIfSet("two-phase.databases." + name + ".jdbc-url");
+        }
+        XaDatabase database = XaDatabase.of(name, source).withAnswerTimeout(answerTimeout);
         XaDatabase bounded =
                 settings.duration("idle-timeout").map(database::withIdleTimeout).orElse(database);
         return settings.integer("max-connections")
@@ -109,7 +132,8 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 XADataSource checked = source(name, bounded, login);
                 return login.rotates() ? fresh : checked;
             } catch (ConfigurationException e) {
-                if (e.getCause() instanceof ClassNotFoundException && ReadOnlyOpening.isOn(settings)) {
+                if (e.getCause() instanceof ClassNotFoundException
+                        && settings.context().isReadOnly()) {
                     return fresh; // a tool needs the driver only when it asks this database
                 }
                 throw e;

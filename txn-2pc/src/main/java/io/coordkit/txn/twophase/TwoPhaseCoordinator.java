@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.InDoubt;
@@ -274,6 +275,10 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
          * @throws io.coordkit.txn.TxnException if the log cannot be read
          */
         public TwoPhaseCoordinator open() {
+            return open(PartContext.alone());
+        }
+
+        TwoPhaseCoordinator open(PartContext context) {
             String wanted = name();
             name(BranchXid.fittingName(home(), wanted));
             if (!name().equals(wanted)) {
@@ -288,7 +293,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             OnePhaseCommit outcomes = onePhase ? new OnePhaseCommit() : null;
             try {
                 Coordinator coordinator = build(identity -> {
-                    DatabaseOpener.openAll(databases.values(), schemas, identity, opened);
+                    DatabaseOpener.openAll(databases.values(), schemas, identity, context, opened);
                     if (outcomes != null) {
                         opened.values().forEach(outcomes::add);
                     }
@@ -308,7 +313,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                     service.purges.start();
                 }
                 return service;
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 opened.values().forEach(OpenDatabase::close);
                 throw e;
             }

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,6 +61,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private int permits = 64;
     private Duration retention = Duration.ofDays(7);
     private Runnable afterClose = () -> {};
+    private Optional<String> newOwner = Optional.empty();
 
     /** @deprecated Internal: only Coordkit's own builders extend this class. */
     @Deprecated(since = "0.1.0")
@@ -141,6 +144,11 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     public final B callTimeout(Duration newTimeout) {
         callTimeout = requireCallTimeout("callTimeout", newTimeout);
         return self();
+    }
+
+    /** Refuses a log that belongs to another service. A log without an owner gets this one when the coordinator starts. */
+    final void owner(String service) {
+        newOwner = LogOwner.check(Objects.requireNonNull(log), service) ? Optional.empty() : Optional.of(service);
     }
 
     final Duration callTimeout() {
@@ -298,11 +306,14 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
         CoordObserver ofKind = observer.forBackend(kind());
         CoordinatorThreads threads = new CoordinatorThreads(new SystemScheduler("coordkit-txn-timer"), logTimeout);
         try {
-            Membership membership = threads.askLog(
-                    () -> Membership.join(known, name, lease, threads.scheduler(), threads::onLogThread));
-            String identity = threads.askLog(() -> LogIdentity.of(known, membership.coordinator()));
+            String identity = threads.askLog(() -> LogIdentity.of(known, "identity/1"));
             Map<String, BranchEndpoint> all = new LinkedHashMap<>(participants);
             more.apply(identity).forEach((own, endpoint) -> add(all, own, endpoint));
+            // Last, because it replaces a running coordinator of this name.
+            Membership membership = threads.askLog(() -> {
+                newOwner.ifPresent(service -> LogOwner.claim(known, service));
+                return Membership.join(known, name, lease, threads.scheduler(), threads::onLogThread);
+            });
             Coordinator coordinator = new Coordinator(new CoordinatorRuntime(
                     LogOfKind.of(known, kind(), all.keySet()),
                     home,
@@ -321,7 +332,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
                     afterClose));
             coordinator.recover();
             return coordinator;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             threads.close(Duration.ZERO);
             throw e;
         }

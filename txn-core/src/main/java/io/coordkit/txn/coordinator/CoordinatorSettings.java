@@ -2,37 +2,26 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.DryRun;
-import io.coordkit.internal.HiddenClients;
-import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.ServiceFiles;
-import io.coordkit.internal.Stores;
-import io.coordkit.jdbc.internal.DriverLogin;
-import io.coordkit.jdbc.internal.OwnPool;
-import io.coordkit.jdbc.internal.UrlSource;
+import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.assembly.PartProvider;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.Peer;
+import io.coordkit.jdbc.internal.DatabaseSetting;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
-import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.core.SqlTxnLog;
-import io.coordkit.txn.internal.BranchAdmins;
-import io.coordkit.txn.internal.RemoteServices;
-import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
-import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.spi.TransactionalLog;
 import io.coordkit.txn.spi.TxnLog;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
-import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -43,12 +32,15 @@ import javax.sql.DataSource;
  */
 @Deprecated(since = "0.1.0")
 public final class CoordinatorSettings {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
     /**
      * The maximum wait for an answer of the transaction log's database. It is much longer than a statement takes,
      * because a decision without an answer has an unknown outcome.
      */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final DatabaseSetting LOG =
+            new DatabaseSetting("log", "The database of the transaction log", "coordkit-txn-log", ANSWER_TIMEOUT);
 
     private CoordinatorSettings() {}
 
@@ -79,106 +71,49 @@ public final class CoordinatorSettings {
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(prefix + ": " + e.getMessage(), e);
         }
-        Settings participants = settings.below("participants");
-        Settings endpoints = settings.below("endpoints");
-        for (String name : participants.names()) {
-            BranchEndpoint endpoint = endpoint(
-                    name,
-                    participants.requireText(name),
-                    RemoteServices.endpoint(name, endpoints),
-                    builder.callTimeout());
-            opened.push(endpoint::close);
-            builder.participant(name, endpoint);
+        Peer.forEach(
+                settings,
+                "participants",
+                peer -> builder.participant(peer.name(), endpoint(peer, builder.callTimeout(), opened)));
+        Supplier<TxnLog> opener = log(prefix, settings, opened);
+        PartContext context = settings.context();
+        if (!context.isCheck()) {
+            TxnLog log = opener.get();
+            opened.push(log::close);
+            builder.log(log).afterClose(() -> closeAll(opened));
+            if (log instanceof TransactionalLog) { // only one process can open a log in files
+                new PartSettings(context.service()).ownerOfLog(context.part()).ifPresent(builder::owner);
+            }
         }
-        participants.refuseUnread();
-        endpoints.refuseUnread();
-        builder.log(log(prefix, settings, opened)).afterClose(() -> closeAll(opened));
     }
 
-    private static TxnLog log(String prefix, Settings settings, Deque<Runnable> opened) {
+    private static Supplier<TxnLog> log(String prefix, Settings settings, Deque<Runnable> opened) {
         String uri = settings.text("log").orElseGet(() -> settings.requireText("jdbc-url"));
-        Optional<Object> client = settings.client(uri);
-        if (client.isPresent()) {
-            if (client.get() instanceof DataSource dataSource) {
-                return sqlLog(dataSource, settings);
-            }
-            throw new ConfigurationException(
-                    prefix + ".log is '" + uri + "', but a transaction log needs a DataSource, and" + " this is a "
-                            + client.get().getClass().getName());
-        }
-        if (uri.startsWith("jdbc:")) {
-            OwnPool pool = OwnPool.open(
-                    new UrlSource(uri, DriverLogin.of(settings, "", uri), CONNECT_TIMEOUT, ANSWER_TIMEOUT),
-                    "coordkit-txn-log",
-                    CoordinatorThreads.LOG_CONNECTIONS,
-                    ANSWER_TIMEOUT,
-                    "The database of the transaction log (" + prefix + ".log is '" + JdbcUrl.place(uri) + "')");
-            opened.push(pool::close);
-            return sqlLog(pool, settings);
+        if (uri.startsWith("jdbc:") || settings.client(uri).isPresent()) {
+            DataSource source = LOG.open(uri, settings, CoordinatorThreads.LOG_CONNECTIONS, opened);
+            Optional<String> schema = settings.text("schema");
+            return () -> SqlTxnLog.open(source, schema, settings.context());
         }
         URI directory = uri(uri, prefix + ".log");
-        DryRun.end(settings);
-        TxnLog files = Stores.opening(prefix).open(uri, settings, "", () -> FileTxnLog.open(directory));
-        opened.push(files::close);
-        return files;
+        return () -> {
+            TxnLog files = FileTxnLog.open(directory);
+            settings.context().orNamed(prefix).usesStore(uri, settings, "");
+            return files;
+        };
     }
 
-    private static TxnLog sqlLog(DataSource source, Settings settings) {
-        Optional<String> schema = settings.text("schema");
-        DryRun.end(settings);
-        TxnLog log = schema.map(name -> SqlTxnLog.using(source, name)).orElseGet(() -> SqlTxnLog.using(source));
-        HiddenClients.find(settings, HiddenClients.SERVICE, String.class)
-                .ifPresent(service -> LogOwner.require(log, service));
-        return log;
-    }
-
-    private static BranchEndpoint endpoint(String name, String address, Settings settings, Duration callTimeout) {
-        Optional<Object> client = settings.client(address);
-        if (client.isPresent()) {
-            return client.get() instanceof BranchEndpoint local
-                    ? new KeptOpen(local)
-                    : StoreUri.using(
-                            client.get(),
-                            "participant '" + name + "'",
-                            BranchEndpointProvider.class,
-                            provider -> provider.using(client.get(), settings, callTimeout),
-                            "txn-grpc");
+    private static BranchEndpoint endpoint(Peer peer, Duration timeout, Deque<Runnable> opened) {
+        if (peer.client() instanceof BranchEndpoint ofApplication) {
+            return ofApplication;
         }
-        URI uri = uri(address, "participant '" + name + "'");
-        return ServiceLoader.load(BranchEndpointProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(provider ->
-                        uri.getScheme() != null && provider.schemes().contains(uri.getScheme()))
-                .findFirst()
-                .orElseThrow(() -> ServiceFiles.notFound(
-                        BranchEndpointProvider.class,
-                        "No module on the class path reaches participant '" + name + "' by the scheme '"
-                                + uri.getScheme() + "'; for grpc " + ModuleVersions.add("txn-grpc") + ", for http "
-                                + ModuleVersions.add("txn-http")))
-                .open(uri, settings, callTimeout);
-    }
-
-    /** An endpoint without its close method, because it belongs to the application. */
-    private record KeptOpen(BranchEndpoint endpoint) implements BranchEndpoint, BranchAdmins {
-        @Override
-        public List<BranchAdmin> branchAdmins() {
-            return BranchAdmins.of(List.of(endpoint));
-        }
-
-        @Override
-        public CompletionStage<BranchReply> call(BranchCall call) {
-            return endpoint.call(call);
-        }
-
-        @Override
-        public CompletionStage<TryReply> tryForResult(BranchCall call) {
-            return endpoint.tryForResult(call);
-        }
-
-        @Override
-        public boolean mayBlock() {
-            return endpoint.mayBlock();
-        }
+        BranchEndpoint endpoint = peer.connect(
+                "participant",
+                BranchEndpointProvider.class,
+                BranchEndpointProvider::schemes,
+                (provider, uri) -> provider.open(uri, peer.settings(), timeout),
+                (provider, client) -> provider.using(client, peer.settings(), timeout));
+        opened.push(endpoint::close);
+        return endpoint;
     }
 
     private static URI uri(String text, String whose) {
@@ -192,8 +127,6 @@ public final class CoordinatorSettings {
 
     /** Runs the tasks that close what was opened. The object that was opened last is closed first. */
     public static void closeAll(Deque<Runnable> opened) {
-        while (!opened.isEmpty()) {
-            opened.pop().run();
-        }
+        PartProvider.closeAll(opened);
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.core;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -89,7 +90,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
      * @throws BackendUnreachableException if the database does not answer
      */
     public static TransactionalLog using(DataSource dataSource) {
-        return open(dataSource, Optional.empty());
+        return open(dataSource, Optional.empty(), PartContext.alone());
     }
 
     /**
@@ -98,11 +99,12 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
      * @param schema an existing schema, which is a database on MySQL and MariaDB
      */
     public static TransactionalLog using(DataSource dataSource, String schema) {
-        return open(dataSource, Optional.of(schema));
+        return open(dataSource, Optional.of(schema), PartContext.alone());
     }
 
-    private static TransactionalLog open(DataSource dataSource, Optional<String> schema) {
-        SqlClient client = new SqlClient(dataSource, "The database of the transaction log");
+    /** Internal: applications should not call this method. */
+    public static TransactionalLog open(DataSource dataSource, Optional<String> schema, PartContext context) {
+        SqlClient client = new SqlClient(dataSource, "The database of the transaction log", context);
         return client.start(schema, (session, tables) -> {
             TableCatalog.requireEmptyTexts(session);
             TableState found = tables.open(session, LogTable.NAME, SqlTxnLog.class);

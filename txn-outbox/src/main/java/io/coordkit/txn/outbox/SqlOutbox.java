@@ -5,6 +5,7 @@ import io.coordkit.internal.Backoff;
 import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -166,11 +167,12 @@ public final class SqlOutbox {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public Outbox open() {
-            return open(ApplicationFramework.onClassPath(), () -> {});
+            return open(PartContext.alone(), () -> {});
         }
 
-        Outbox open(ApplicationFramework framework, Runnable afterClose) {
-            SqlClient client = new SqlClient(source, DATABASE);
+        Outbox open(PartContext context, Runnable afterClose) {
+            ApplicationFramework framework = context.framework();
+            SqlClient client = new SqlClient(source, DATABASE, context);
             OutboxTables tables = client.start(schema, (session, found) -> {
                 OutboxTables ensured = OutboxTables.ensure(session, found);
                 MessageSequence.require(session, ensured);

@@ -5,6 +5,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -85,10 +86,14 @@ public final class GuardedSagaParticipantBuilder {
      * @throws BackendUnreachableException if the database does not answer
      */
     public GuardedSagaParticipant open() {
+        return open(PartContext.alone());
+    }
+
+    GuardedSagaParticipant open(PartContext context) {
         ApplicationFramework framework = ApplicationFramework.onClassPath();
         logic.requireSynchronous(framework);
         record Found(Dialect dialect, QualifiedTable table) {}
-        SqlClient client = new SqlClient(dataSource, "The participant's database");
+        SqlClient client = new SqlClient(dataSource, "The participant's database", context);
         Found found = client.start(schema, (session, tables) -> {
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
             return new Found(

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.Backoff;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
@@ -30,8 +31,8 @@ record SagaStore(
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(200));
 
     /** @param creates false if missing tables are an error */
-    static SagaStore open(DataSource source, Optional<String> schema, boolean creates) {
-        SqlClient client = new SqlClient(source, DATABASE);
+    static SagaStore open(DataSource source, Optional<String> schema, PartContext context, boolean creates) {
+        SqlClient client = new SqlClient(source, DATABASE, context);
         SqlClient.Start<SagaStore> start = (sql, tables) -> {
             TableCatalog.requireEmptyTexts(sql);
             QualifiedTable sagas = tables.ensure(sql, SagaTable.NAME, SqlSagas.class);

@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.Coordkit;
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
@@ -149,11 +149,11 @@ public final class SqlSagas {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public Sagas open() {
-            return open(ApplicationFramework.onClassPath(), () -> {});
+            return open(PartContext.alone(), () -> {});
         }
 
-        Sagas open(ApplicationFramework framework, Runnable afterClose) {
-            SagaStore store = SagaStore.open(source, schema, true);
+        Sagas open(PartContext context, Runnable afterClose) {
+            SagaStore store = SagaStore.open(source, schema, context, true);
             ConnectionBudget budget = threads.isEmpty() ? store.executor().budget() : ConnectionBudget.NONE;
             int usual = Math.min(DEFAULT_THREADS, budget.limits().usual());
             SagaOptions options = new SagaOptions(
@@ -168,7 +168,7 @@ public final class SqlSagas {
                     threads.map(ShareLimit::exactly).orElseGet(() -> ShareLimit.withExtras(usual)),
                     permits.orElseGet(() -> ShareLimit.withExtras(DEFAULT_PERMITS)),
                     permits.orElseGet(() -> ShareLimit.growing(DEFAULT_PERMITS, store.executor()::connectionsInUse)),
-                    framework);
+                    context.framework());
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
             return new StandardSagas(engine, afterClose);
@@ -185,7 +185,10 @@ public final class SqlSagas {
         }
 
         SagaAdmin openAdmin(Runnable atClose) {
-            return new SqlSagaAdmin(SagaStore.open(source, schema, false), new SagaReports(observer)::changed, atClose);
+            return new SqlSagaAdmin(
+                    SagaStore.open(source, schema, PartContext.alone(), false),
+                    new SagaReports(observer)::changed,
+                    atClose);
         }
 
         private static <T extends Comparable<T>> T within(String name, T value, T least, T most) {

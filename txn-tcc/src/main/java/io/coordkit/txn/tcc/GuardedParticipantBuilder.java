@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -192,12 +193,16 @@ public final class GuardedParticipantBuilder<P> {
      * @throws BackendUnreachableException if the database does not answer
      */
     public GuardedParticipant open() {
+        return open(PartContext.alone());
+    }
+
+    GuardedParticipant open(PartContext context) {
         if (homes.isEmpty() == !asksNobody) {
             throw new ConfigurationException("Participant '" + name
                     + "' needs a log to ask for outcomes: call asks(...), or asksNobody() if there is none,"
                     + " but not both");
         }
-        SqlClient client = new SqlClient(dataSource, "The participant's database");
+        SqlClient client = new SqlClient(dataSource, "The participant's database", context);
         SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
         Optional<ShareLimit> chosen = threads;
         Supplier<ShareLimit> limit = () -> chosen.orElseGet(() -> opener.runsInTransaction()
@@ -213,7 +218,7 @@ public final class GuardedParticipantBuilder<P> {
         try {
             branches = opener.open(new ParticipantRuntime(
                     name, client, schema, ttl, retention, Map.copyOf(homes), workers, scheduler));
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             scheduler.close();
             workers.close();
             throw e;

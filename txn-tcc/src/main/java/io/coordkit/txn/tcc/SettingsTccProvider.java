@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
@@ -10,29 +11,29 @@ import io.coordkit.txn.coordinator.CoordinatorSettings;
 import io.coordkit.txn.internal.ParticipantProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TccProvider;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** Creates a coordinator and its log from settings. {@link TccCoordinator} lists the settings. */
 @SuppressWarnings("deprecation")
-public final class SettingsTccProvider implements TccProvider, ParticipantProvider {
+public final class SettingsTccProvider implements TccProvider, ParticipantProvider, PartProvider<Tcc> {
     /** Called by {@link ServiceLoader}. */
     public SettingsTccProvider() {}
 
     @Override
     public Tcc open(Settings settings, CoordObserver observer) {
-        Deque<Runnable> opened = new ArrayDeque<>();
+        return PartProvider.open(this, settings, observer);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public Supplier<Tcc> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
         TccCoordinator.Builder builder = TccCoordinator.builder();
-        try {
-            CoordinatorSettings.apply(builder, "coordkit.tcc", settings, observer, opened);
-            return builder.open();
-        } catch (RuntimeException e) {
-            CoordinatorSettings.closeAll(opened);
-            throw e;
-        }
+        CoordinatorSettings.apply(builder, "coordkit.tcc", settings, observer, opened);
+        return builder::open;
     }
 
     /** Internal: applications should not call this method. */
@@ -61,6 +62,6 @@ public final class SettingsTccProvider implements TccProvider, ParticipantProvid
         }
         settings.text("schema").ifPresent(builder::schema);
         logs.forEach(builder::asks);
-        return (logs.isEmpty() ? builder.asksNobody() : builder).open();
+        return (logs.isEmpty() ? builder.asksNobody() : builder).open(settings.context());
     }
 }

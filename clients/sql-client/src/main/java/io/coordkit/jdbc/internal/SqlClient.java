@@ -1,9 +1,8 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.DryRun;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.Stores;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.sql.JdbcUrl;
@@ -34,7 +33,7 @@ public final class SqlClient {
     private final ConnectionBorrower connections;
     private final String database;
     private final SameDatabase sameDatabase;
-    private final Stores.Part part;
+    private final PartContext part;
 
     /**
      * Does not connect yet.
@@ -43,10 +42,15 @@ public final class SqlClient {
      * @param database the beginning of messages, for example {@code The database of the transaction log}
      */
     public SqlClient(DataSource source, String database) {
+        this(source, database, PartContext.alone());
+    }
+
+    /** For a part that may belong to a described service. */
+    public SqlClient(DataSource source, String database, PartContext context) {
         ModuleVersions.requireOneVersion();
         this.connections = new ConnectionBorrower(source);
         this.database = database;
-        this.part = Stores.opening(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
+        this.part = context.orNamed(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
         this.sameDatabase = new SameDatabase(sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE));
     }
 
@@ -80,11 +84,11 @@ public final class SqlClient {
 
     /** As {@link #start}, for an operator's tool. Creates nothing, and accepts every database that has the tables. */
     public <T> T inspect(Optional<String> schema, Start<T> start) {
-        boolean mayBeMissing = DryRun.isOn();
+
         try {
             return sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session ->
-                            start.run(session, TableCatalog.of(session, schema).inspected(mayBeMissing)));
+                            start.run(session, TableCatalog.of(session, schema).inspected(part.isCheck())));
         } catch (SQLException e) {
             throw DatabaseStartFailure.of(database, e);
         }

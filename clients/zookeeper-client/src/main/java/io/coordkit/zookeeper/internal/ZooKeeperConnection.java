@@ -4,7 +4,6 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.BoundedClose;
 import io.coordkit.internal.Credentials;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.internal.VersionConflict;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +58,7 @@ public final class ZooKeeperConnection {
             String keyStart,
             Function<ZooKeeperConnection, T> owner) {
         Credentials account = address.credentials(settings, keyStart);
-        boolean isInspected = ReadOnlyOpening.isOn(settings);
+        boolean isInspected = settings.context().isReadOnly();
         String chroot = address.chroot().isEmpty() ? "" : "/" + address.chroot();
         String top = address.top(settings, keyStart).substring(isInspected ? chroot.length() : 0);
         ZKClientConfig config = ZooKeeperTls.config(address, settings, keyStart);

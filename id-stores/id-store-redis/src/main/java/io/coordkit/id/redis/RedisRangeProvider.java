@@ -5,8 +5,6 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.spi.RangeAllocatorProvider;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.internal.ReadOnlyOpening;
-import io.coordkit.internal.Stores;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;
@@ -62,11 +60,9 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
             settings.text(key).ifPresent(value -> inherited.put(key, value));
         }
         Settings floorSettings = settings.below("floor").withDefaults(inherited);
-        RangeAllocator floor = Stores.opening("ids")
-                .below("floor")
-                .open(() -> RangeAllocators.open(
-                        floorUri,
-                        ReadOnlyOpening.isOn(settings) ? ReadOnlyOpening.mark(floorSettings) : floorSettings));
+        RangeAllocator floor = RangeAllocators.open(
+                floorUri,
+                floorSettings.withContext(settings.context().orNamed("ids").below("floor")));
         try {
             floorSettings.refuseUnread();
             RedisConnection redis = PrefixedConnection.of(opener.get(), prefix);

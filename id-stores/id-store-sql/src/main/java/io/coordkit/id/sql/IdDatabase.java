@@ -2,7 +2,7 @@ package io.coordkit.id.sql;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.ReadOnlyOpening;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.jdbc.internal.DriverLogin;
@@ -21,44 +21,35 @@ import javax.sql.DataSource;
  * @param schema the user's setting
  * @param ifVanished the message if the database is gone once its last connection is closed; empty if it always stays
  */
-record IdDatabase(DataSource source, Optional<String> schema, Optional<String> ifVanished, boolean isInspected) {
+record IdDatabase(DataSource source, Optional<String> schema, Optional<String> ifVanished, PartContext context) {
     /** How long a call waits for an answer, unless the data source has a limit of its own. */
     static final Duration ANSWER = Duration.ofSeconds(10);
 
     static IdDatabase of(DataSource source, Optional<String> schema) {
-        return new IdDatabase(source, schema, Optional.empty(), false);
+        return new IdDatabase(source, schema, Optional.empty(), PartContext.alone());
     }
 
-    /** Returns the application's database for settings, which may have the mark of {@link ReadOnlyOpening}. */
     static IdDatabase of(DataSource source, Optional<String> schema, Settings settings) {
-        return new IdDatabase(source, schema, Optional.empty(), ReadOnlyOpening.isOn(settings));
+        return new IdDatabase(source, schema, Optional.empty(), settings.context());
     }
 
     /** A database to which each call opens a new connection. */
-    static IdDatabase at(String jdbcUrl, DriverLogin login, Optional<String> schema, Duration limit) {
-        return new IdDatabase(
-                new UrlSource(jdbcUrl, login, limit, limit),
-                schema,
-                Dialect.all()
-                        .flatMap(dialect -> dialect.mayVanish(jdbcUrl).stream())
-                        .findFirst(),
-                false);
-    }
-
-    /** Returns the database at a URL from settings, which may have the mark of {@link ReadOnlyOpening}. */
     static IdDatabase at(String jdbcUrl, DriverLogin login, Optional<String> schema, Settings settings) {
-        return ReadOnlyOpening.isOn(settings)
-                ? new IdDatabase(
-                        new UrlSource(UrlSource.existing(jdbcUrl), login, ANSWER, ANSWER),
-                        schema,
-                        Optional.empty(),
-                        true)
-                : at(jdbcUrl, login, schema, ANSWER);
+        boolean isReadOnly = settings.context().isReadOnly();
+        return new IdDatabase(
+                new UrlSource(isReadOnly ? UrlSource.existing(jdbcUrl) : jdbcUrl, login, ANSWER, ANSWER),
+                schema,
+                isReadOnly
+                        ? Optional.empty()
+                        : Dialect.all()
+                                .flatMap(dialect -> dialect.mayVanish(jdbcUrl).stream())
+                                .findFirst(),
+                settings.context());
     }
 
     /** Prepares the tables, or only finds them if an operator's tool has opened this database. */
     <T> T start(SqlClient client, SqlClient.Start<T> start) {
-        return isInspected ? client.inspect(schema, start) : client.start(schema, start);
+        return context.isReadOnly() ? client.inspect(schema, start) : client.start(schema, start);
     }
 
     /** Returns the executor for the calls after the start. Checks first that the table has outlived its connection. */

@@ -3,6 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException.Kind;
+import io.coordkit.config.Settings;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.IdUnavailableException;
@@ -113,7 +114,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static RangeAllocator connect(String jdbcUrl, Properties properties, SqlRangeOptions options) {
-        return open(IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), IdDatabase.ANSWER), options);
+        return open(IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), Settings.NONE), options);
     }
 
     static RangeAllocator open(IdDatabase database, SqlRangeOptions options) {
@@ -132,7 +133,8 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
         String table = kind == SqlRangeTable.AUTO_INCREMENT
                 ? TicketTables.TAGS
                 : kind.name().toLowerCase(Locale.ROOT);
-        return new SqlClient(database.source(), "The database of the id ranges (table " + table + ")");
+        return new SqlClient(
+                database.source(), "The database of the id ranges (table " + table + ")", database.context());
     }
 
     @Override

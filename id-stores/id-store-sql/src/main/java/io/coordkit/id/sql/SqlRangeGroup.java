@@ -2,6 +2,7 @@ package io.coordkit.id.sql;
 
 import io.coordkit.CoordException;
 import io.coordkit.CoordException.Kind;
+import io.coordkit.config.Settings;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.IdUnavailableException;
@@ -102,7 +103,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     /** As {@link #add(int, DataSource)}, but opens a new connection for each range. */
     public SqlRangeGroup add(int number, String jdbcUrl, Properties properties) {
-        return add(number, IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), IdDatabase.ANSWER));
+        return add(number, IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), Settings.NONE));
     }
 
     synchronized SqlRangeGroup add(int number, IdDatabase database) {

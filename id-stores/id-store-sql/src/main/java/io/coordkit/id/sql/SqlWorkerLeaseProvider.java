@@ -31,7 +31,8 @@ public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
     @Override
     public Optional<WorkerLeaseSource> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(SqlWorkerLeases.using(dataSource, settings.text("worker-schema")))
+                ? Optional.of(
+                        SqlWorkerLeases.using(IdDatabase.of(dataSource, settings.text("worker-schema"), settings)))
                 : Optional.empty();
     }
 }

@@ -55,7 +55,7 @@ public final class SqlWorkerLeases {
      * @throws BackendUnreachableException if the database does not answer
      */
     public static WorkerLeaseSource using(DataSource dataSource) {
-        return using(dataSource, Optional.empty());
+        return using(IdDatabase.of(dataSource, Optional.empty()));
     }
 
     /**
@@ -64,12 +64,11 @@ public final class SqlWorkerLeases {
      * @param schema an existing schema, which is a database on MySQL and MariaDB
      */
     public static WorkerLeaseSource using(DataSource dataSource, String schema) {
-        return using(dataSource, Optional.of(schema));
+        return using(IdDatabase.of(dataSource, Optional.of(schema)));
     }
 
-    static WorkerLeaseSource using(DataSource dataSource, Optional<String> schema) {
-        return WorkerLeases.on(
-                table(IdDatabase.of(dataSource, schema), dataSource, "The database of the worker leases"));
+    static WorkerLeaseSource using(IdDatabase database) {
+        return WorkerLeases.on(table(database, database.source(), "The database of the worker leases"));
     }
 
     /**
@@ -91,7 +90,7 @@ public final class SqlWorkerLeases {
 
     /** @param forRenewals the same database, perhaps with a shorter limit for opening a connection */
     static WorkerTable table(IdDatabase database, DataSource forRenewals, String name) {
-        SqlClient client = new SqlClient(database.source(), name);
+        SqlClient client = new SqlClient(database.source(), name, database.context());
         QualifiedTable table = database.start(client, (session, tables) -> {
             TableCatalog.requireEmptyTexts(session);
             return tables.ensure(session, TABLE, SqlWorkerLeases.class);

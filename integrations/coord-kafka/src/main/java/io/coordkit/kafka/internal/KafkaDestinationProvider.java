@@ -3,9 +3,7 @@ package io.coordkit.kafka.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.ConfigText;
-import io.coordkit.internal.HiddenClients;
 import io.coordkit.outbox.Message;
-import io.coordkit.outbox.internal.KafkaSettings;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.net.URI;
 import java.nio.file.Path;
@@ -77,8 +75,7 @@ public final class KafkaDestinationProvider implements DestinationProvider {
         String brokers = address.group("brokers");
         Map<String, Object> config = new HashMap<>(DEFAULTS);
         if (brokers == null) {
-            HiddenClients.find(settings, KafkaSettings.CLIENT, KafkaSettings.class)
-                    .ifPresent(framework -> config.putAll(framework.ofProducer()));
+            config.putAll(settings.context().service().kafkaProducer);
             // Producers with the same id would clash in JMX.
             config.computeIfPresent(ProducerConfig.CLIENT_ID_CONFIG, (key, id) -> id + "-outbox-" + topic);
         }

@@ -4,8 +4,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.internal.LogText;
-import io.coordkit.internal.ReadOnlyOpening;
 import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockStatus;
@@ -60,7 +60,7 @@ public final class LockSection implements Section, AutoCloseable {
             throw new ConfigurationException(settings.fullKey("uri") + " keeps the locks in the application's memory,"
                     + " where no other process sees them. Use the console inside the application");
         }
-        return Locks.open(uri, ReadOnlyOpening.mark(settings), CoordObserver.NONE);
+        return Locks.open(uri, PartContext.inspecting(settings), CoordObserver.NONE);
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.coordkit.ctl.doctor;
 
-import io.coordkit.CoordkitConfig;
 import io.coordkit.ctl.settings.ApplicationSettings;
-import io.coordkit.internal.DryRun;
+import io.coordkit.internal.assembly.PartOpener;
+import io.coordkit.internal.assembly.ServiceDescription;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Runs the application's own start for one part, as a {@link DryRun}. */
+/** Runs the first step of the application's own start for one part, so the two cannot disagree. */
 final class StartChecks {
     private static final Pattern REMOTE =
             Pattern.compile("coordkit\\.[^.]+\\.(participants|destinations|endpoints)\\..*");
@@ -33,11 +33,11 @@ final class StartChecks {
             values.put(worker, "0");
         }
         values.replaceAll((key, value) -> DatabaseChecks.harmless(value));
-        return () -> DryRun.of(CoordkitConfig.fromMap(values));
+        return () -> PartOpener.check(ServiceDescription.of(values));
     }
 
     /** Checks the keys that belong to no part. */
     static void others(ApplicationSettings application) {
-        DryRun.of(CoordkitConfig.fromMap(application.outsideParts()));
+        PartOpener.check(ServiceDescription.of(application.outsideParts()));
     }
 }

@@ -4,7 +4,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.config.internal.DurationParser;
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,13 +157,10 @@ public final class ApplicationSettings {
      * @throws ConfigurationException if a value of this part cannot be resolved
      */
     public Settings part(String part) {
-        Settings all = new Settings("", values(part)).below("coordkit");
-        Map<String, String> shared = new HashMap<>();
-        all.text("schema").ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
-        KeyPrefix.of(all, "")
-                .name()
-                .ifPresent(prefix -> shared.putAll(Map.of("key-prefix", prefix, "worker-key-prefix", prefix)));
-        return all.below(part).withDefaults(shared);
+        Map<String, String> values = values(part);
+        // The name of the log depends on these keys, even if only the application knows their values.
+        keys(part + ".participants").forEach(key -> values.putIfAbsent(key, ""));
+        return new PartSettings(ServiceDescription.of(values)).of(part);
     }
 
     /**

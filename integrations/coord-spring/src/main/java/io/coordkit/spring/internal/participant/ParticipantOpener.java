@@ -1,8 +1,10 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.Settings;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartOpener;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnException;
@@ -13,10 +15,10 @@ import io.coordkit.txn.tcc.GuardedParticipant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -28,7 +30,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
 
     private final ServedParticipants served;
     private final ConfigurableListableBeanFactory beans;
-    private final Environment environment;
+    private final Supplier<ServiceDescription> service;
     private final Threads threads;
     private final InquiryLogs logs;
     private final List<BranchEndpoint> opened = new CopyOnWriteArrayList<>();
@@ -37,11 +39,11 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
     public ParticipantOpener(
             ServedParticipants served,
             ConfigurableListableBeanFactory beans,
-            Environment environment,
+            Supplier<ServiceDescription> service,
             Threads threads) {
         this.served = served;
         this.beans = beans;
-        this.environment = environment;
+        this.service = service;
         this.threads = threads;
         this.logs = new InquiryLogs(beans);
     }
@@ -56,12 +58,11 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
                     "The participants " + served.byName().keySet()
                             + " need a database. Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
         }
-        ParticipantSettings settings = ParticipantSettings.of(environment);
-        Map<String, InquiryEndpoint> asked = logs.open(settings, environment);
-        Settings ofEach = settings.toSettings(environment.getProperty("coordkit.schema"));
+        PartOpener parts = new PartOpener(new PartSettings(service.get()));
+        Map<String, InquiryEndpoint> asked = logs.open(parts.settings());
         for (ServedParticipants.Declared each : served.all()) {
             GuardedParticipant participant =
-                    threads.call("coordkit-open", new ParticipantParts(beans, each).opener(ofEach, asked));
+                    threads.call("coordkit-open", new ParticipantParts(beans, each).opener(parts, asked));
             opened.add(participant);
             beans.getBean(ApplicationWork.class).include(participant.gate());
             each.opened().complete(participant);

@@ -1,13 +1,12 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.Settings;
+import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.spring.Participant;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.SettingsTccProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,9 +22,8 @@ import org.springframework.util.ClassUtils;
 /** Finds the beans that make up one {@link Participant}. Needs {@code spring-jdbc}. */
 record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipants.Declared declared) {
 
-    /** @throws ConfigurationException if a bean is missing, or does not fit */
     /** Finds the beans on this thread. The result opens the participant, on any thread. */
-    Supplier<GuardedParticipant> opener(Settings settings, Map<String, InquiryEndpoint> logs) {
+    Supplier<GuardedParticipant> opener(PartOpener parts, Map<String, InquiryEndpoint> logs) {
         Participant annotation = declared.annotation();
         ManagedTransactions transactions = ManagedTransactions.checked(
                 name(),
@@ -36,7 +34,7 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
                 beans);
         BeanSteps steps = new BeanSteps(beans.getBean(used(declared.bean())), transactions);
         ParticipantType<Object, Object> type = type(steps);
-        return () -> new SettingsTccProvider().openParticipant(transactions.source(), type, steps, settings, logs);
+        return () -> (GuardedParticipant) parts.openParticipant(transactions.source(), type, steps, logs);
     }
 
     private String name() {

@@ -1,19 +1,14 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.assembly.StartingEndpoints;
 import io.coordkit.spring.Participant;
-import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.spi.TryReply;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.ListableBeanFactory;
 
@@ -51,7 +46,9 @@ public final class ServedParticipants {
 
     /** The endpoints by the names of their participants. Closing an endpoint has no effect. */
     public Map<String, BranchEndpoint> byName() {
-        return Collections.unmodifiableMap(declared);
+        Map<String, BranchEndpoint> endpoints = new TreeMap<>();
+        declared.forEach((name, each) -> endpoints.put(name, new StartingEndpoints.Branch(each.opened())));
+        return endpoints;
     }
 
     Collection<Declared> all() {
@@ -59,29 +56,5 @@ public final class ServedParticipants {
     }
 
     /** One participant. Its calls wait for {@code opened}, which {@link ParticipantOpener} completes. */
-    record Declared(String bean, Participant annotation, CompletableFuture<BranchEndpoint> opened)
-            implements BranchEndpoint {
-
-        @Override
-        public CompletionStage<BranchReply> call(BranchCall call) {
-            return whenOpen(endpoint -> endpoint.call(call));
-        }
-
-        @Override
-        public CompletionStage<TryReply> tryForResult(BranchCall call) {
-            return whenOpen(endpoint -> endpoint.tryForResult(call));
-        }
-
-        /** Returns the participant's own stage if possible, because cancelling that stage drops a waiting call. */
-        private <T> CompletionStage<T> whenOpen(Function<BranchEndpoint, CompletionStage<T>> call) {
-            return opened.isDone() && !opened.isCompletedExceptionally()
-                    ? call.apply(opened.join())
-                    : opened.thenCompose(call);
-        }
-
-        @Override
-        public boolean mayBlock() {
-            return false;
-        }
-    }
+    record Declared(String bean, Participant annotation, CompletableFuture<BranchEndpoint> opened) {}
 }

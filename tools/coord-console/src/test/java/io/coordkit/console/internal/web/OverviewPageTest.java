@@ -8,7 +8,6 @@ import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.Section;
-import io.coordkit.internal.Stores;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
@@ -67,7 +66,7 @@ class OverviewPageTest extends InBrowser {
             shop.message("sms", "ada");
             List<Section> sections = new ArrayList<>(LiveSections.of(LiveParts.of(shop.kit)));
             sections.addAll(1, List.of(local.section(), outside.section()));
-            open(ApplicationIdentity.ofRunning("web-shop", Stores.of(shop.kit)::all), sections);
+            open(ApplicationIdentity.ofRunning("web-shop", shop.kit::openStores), sections);
 
             browser.await("#tabs a:first-child .badge[data-state=trouble]", "1,414");
             browser.await("h1", "web-shop");

@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Stores;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
@@ -32,7 +32,7 @@ final class DatabaseRegistration {
     private final String user;
     private final Optional<String> schema;
     private final XaConnector connector;
-    private final Stores.Part part;
+    private final PartContext part;
     private volatile @Nullable Facts facts;
     /** Why the last attempt to register the database has failed. */
     private volatile @Nullable RuntimeException refused;
@@ -57,12 +57,13 @@ final class DatabaseRegistration {
      *     participants
      * @param schema the setting for the schema of Coordkit's tables
      */
-    DatabaseRegistration(XaDatabase database, String user, Optional<String> schema, XaConnector connector) {
+    DatabaseRegistration(
+            XaDatabase database, String user, Optional<String> schema, XaConnector connector, PartContext context) {
         this.schema = schema;
         this.connector = connector;
         this.database = database;
         this.user = user;
-        this.part = Stores.opening("two-phase").below("databases." + database.name());
+        this.part = context.orNamed("two-phase").below("databases." + database.name());
     }
 
     /**

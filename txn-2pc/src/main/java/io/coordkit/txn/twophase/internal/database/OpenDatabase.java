@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
@@ -53,10 +54,10 @@ public final class OpenDatabase implements BranchEndpoint {
     private final BranchCompletion completion;
     private final ThreadPoolExecutor workers;
 
-    private OpenDatabase(XaDatabase database, String user, Optional<String> schema) {
+    private OpenDatabase(XaDatabase database, String user, Optional<String> schema, PartContext context) {
         this.name = database.name();
         XaConnector connector = new XaConnector(name, database.source(), database.answerTimeout());
-        this.registration = new DatabaseRegistration(database, user, schema, connector);
+        this.registration = new DatabaseRegistration(database, user, schema, connector, context);
         this.connections = new ControlConnections(connector);
         this.abandoned = new AbandonedSessions(name, connections);
         XaPool<PooledXa> pool = new XaPool<>(
@@ -86,7 +87,7 @@ public final class OpenDatabase implements BranchEndpoint {
      * @throws BackendUnreachableException if the database does not answer
      */
     public static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
-        OpenDatabase opened = new OpenDatabase(database, user, schema);
+        OpenDatabase opened = new OpenDatabase(database, user, schema, PartContext.alone());
         try {
             opened.register();
             return opened;
@@ -102,8 +103,9 @@ public final class OpenDatabase implements BranchEndpoint {
      *
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      */
-    public static OpenDatabase openWhenAvailable(XaDatabase database, String user, Optional<String> schema) {
-        OpenDatabase opened = new OpenDatabase(database, user, schema);
+    public static OpenDatabase openWhenAvailable(
+            XaDatabase database, String user, Optional<String> schema, PartContext context) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema, context);
         try {
             opened.register();
         } catch (BackendUnreachableException e) {

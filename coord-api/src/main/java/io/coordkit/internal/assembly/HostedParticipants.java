@@ -1,36 +1,41 @@
-package io.coordkit;
+package io.coordkit.internal.assembly;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Stores;
-import io.coordkit.txn.internal.RemoteServices;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
-/** The participants in the process of a kit from {@link Coordkit#on}, and the logs that they ask. Thread-safe. */
+/** The participants in the process of a kit from {@code Coordkit.on}, and the logs that they ask. Thread-safe. */
 final class HostedParticipants {
-    private final SetupDeclarations declared;
-    private final Settings settings;
-    private final String home;
+    private final ServiceDescription declared;
+    private final PartOpener opener;
     private final Map<String, Settings> askedLogs;
     private final Map<String, AutoCloseable> participants = new ConcurrentHashMap<>();
-    private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
+    private final Deque<Runnable> opened = new ConcurrentLinkedDeque<>();
 
-    /** An answer runs a step, which may open the coordinator or the sagas. These need all participants, so none asks before. */
-    private final CompletableFuture<Boolean> allOpen = new CompletableFuture<>();
+    /** An answer runs a step, which may use any part. So no participant asks before the kit has started. */
+    private final CompletableFuture<?> started;
 
-    HostedParticipants(SetupDeclarations declared, PartSettings partSettings) {
-        this.declared = declared;
-        settings = partSettings.participants();
-        home = partSettings.home();
-        askedLogs = partSettings.askedLogs();
+    HostedParticipants(PartOpener opener, CompletableFuture<?> started) {
+        this.opener = opener;
+        this.started = started;
+        declared = opener.settings().service();
+        if (declared.database == null && opener.settings().isSet("participants")) {
+            throw new ConfigurationException("The settings below coordkit.participants need Coordkit.on or the starter,"
+                    + " because Coordkit.open opens no participants. Remove them");
+        }
+        String home = opener.settings().home("tcc");
+        askedLogs = opener.settings().askedLogs();
         List<String> served = declared.locals.entrySet().stream()
                 .filter(local -> local.getValue().isForTcc() && declared.served.contains(local.getKey()))
                 .map(Map.Entry::getKey)
@@ -50,45 +55,36 @@ final class HostedParticipants {
         }
     }
 
-    void open(Stores stores, InquiryEndpoint ownLog) {
+    void open(Map<String, InquiryEndpoint> ownLogs) {
         Map<String, InquiryEndpoint> others = new TreeMap<>();
-        askedLogs.forEach((name, log) -> {
-            InquiryEndpoint endpoint = RemoteServices.log(log);
-            opened.push(endpoint);
-            others.put(name, endpoint);
+        askedLogs.forEach((name, settings) -> {
+            InquiryEndpoint log = Peer.log(settings, opened);
+            others.put(name, inquiry -> started.thenCompose(done -> log.ask(inquiry)));
         });
         declared.locals.forEach((name, local) -> {
             Map<String, InquiryEndpoint> logs = new TreeMap<>(declared.served.contains(name) ? others : Map.of());
             if (declared.own.contains(name)) {
-                logs.put(home, ownLog);
+                ownLogs.forEach((home, log) -> logs.merge(home, log, (other, own) -> NamedLogs.either(own, other)));
             }
-            logs.replaceAll((any, log) -> inquiry -> allOpen.thenCompose(open -> log.ask(inquiry)));
-            AutoCloseable participant =
-                    stores.part("participants." + name).open(() -> local.open(declared.database, settings, logs));
-            opened.push(participant);
+            AutoCloseable participant = local.open(opener, Objects.requireNonNull(declared.database), logs);
+            opened.push(() -> PartOpener.close(participant));
             participants.put(name, participant);
+            if (declared.own.contains(name)) {
+                declared.endpoints.put(name, participant);
+            }
         });
-        allOpen.complete(true);
     }
 
     Collection<AutoCloseable> all() {
         return participants.values();
     }
 
-    /** Returns the participants of one kind that this service calls itself, by name. */
-    <T> Map<String, T> own(Class<T> kind) {
-        return named(declared.own, kind);
-    }
-
     /** Returns the participants of one kind that other services call, by name. */
     <T> Map<String, T> served(Class<T> kind) {
-        return named(declared.served, kind);
-    }
 
-    private <T> Map<String, T> named(Set<String> names, Class<T> kind) {
         Map<String, T> found = new TreeMap<>();
         participants.forEach((name, participant) -> {
-            if (names.contains(name) && kind.isInstance(participant)) {
+            if (declared.served.contains(name) && kind.isInstance(participant)) {
                 found.put(name, kind.cast(participant));
             }
         });
@@ -96,7 +92,7 @@ final class HostedParticipants {
     }
 
     void close() {
-        allOpen.cancel(false);
-        PartOpener.closeAll(opened);
+        WorkGate.close(WorkGate.of(participants.values()), WorkGate.GRACE);
+        PartProvider.closeAll(opened);
     }
 }

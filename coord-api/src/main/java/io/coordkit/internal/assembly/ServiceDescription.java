@@ -1,7 +1,9 @@
-package io.coordkit;
+package io.coordkit.internal.assembly;
 
-import io.coordkit.config.Settings;
+import io.coordkit.ConfigurationException;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.SharedSecrets;
+import io.coordkit.internal.Stores;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.MessageLimits;
@@ -21,13 +23,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
 
-/** What the user has told a {@link CoordkitSetup}. Not thread-safe, but nothing changes it once the kit is open. */
-final class SetupDeclarations {
+/**
+ * All that is known about a service before its parts open. {@code Coordkit.on}, {@code Coordkit.open}, the starter and
+ * coordctl each fill one. Not thread-safe, but nothing changes it once the kit is open.
+ */
+public final class ServiceDescription {
+    public static final String PREFIX = "coordkit.";
+
     /** Another service. */
-    record Remote(String url, SharedSecrets secrets) {
-        Remote {
+    public record Remote(String url, SharedSecrets secrets) {
+        public Remote {
             Objects.requireNonNull(url, "url");
         }
     }
@@ -38,12 +46,28 @@ final class SetupDeclarations {
             return provider instanceof TccProvider;
         }
 
-        AutoCloseable open(DataSource database, Settings settings, Map<String, InquiryEndpoint> logs) {
-            return provider.openParticipant(database, type, steps, settings, logs);
+        AutoCloseable open(PartOpener opener, DataSource database, Map<String, InquiryEndpoint> logs) {
+            return opener.openParticipant(database, type, steps, logs);
         }
     }
 
-    final DataSource database;
+    /** The store of all parts whose settings name none. If it is null, only parts with settings exist. */
+    final @Nullable DataSource database;
+
+    /** The keys lack {@link #PREFIX}. */
+    final Map<String, Object> values = new TreeMap<>();
+
+    /** The objects to which values such as {@code app:redis} refer. */
+    final Map<String, Object> clients = new TreeMap<>();
+
+    /** The open participants in this process that the service calls itself. */
+    public final Map<String, AutoCloseable> endpoints = new TreeMap<>();
+
+    public final Map<String, XADataSource> xaDatabases = new TreeMap<>();
+
+    /** A framework's settings for producers, by Kafka's own keys. */
+    public final Map<String, Object> kafkaProducer = new TreeMap<>();
+
     final Map<String, Local<?, ?>> locals = new TreeMap<>();
 
     /** The names of the local participants that this service calls itself, and of those that others call. */
@@ -51,32 +75,67 @@ final class SetupDeclarations {
 
     final Set<String> served = new TreeSet<>();
     final Map<String, Remote> remotes = new TreeMap<>();
-    final List<Saga<?>> sagas = new ArrayList<>();
+    public final List<Saga<?>> sagas = new ArrayList<>();
     final Map<String, Destination> destinations = new TreeMap<>();
     final Map<String, Remote> remoteDestinations = new TreeMap<>();
     final Map<String, Destination> servedDestinations = new TreeMap<>();
     final Map<String, Remote> asked = new TreeMap<>();
-    boolean asksNobody;
-    CoordkitConfig config = CoordkitConfig.fromMap(Map.of());
-    CoordObserver observer = CoordObserver.NONE;
+    public boolean asksNobody;
+    public CoordObserver observer = CoordObserver.NONE;
+    public Stores stores = new Stores();
 
-    @Nullable
-    String name;
+    /** Null for the framework on the class path. */
+    public @Nullable ApplicationFramework framework;
+
+    /** The name from the code. {@link PartSettings#serviceName} also knows the setting. */
+    public @Nullable String name;
 
     TransportProvider.@Nullable Listening listening;
 
-    SetupDeclarations(DataSource database) {
+    public ServiceDescription(@Nullable DataSource database) {
         this.database = database;
+        if (database != null) {
+            clients.put("database", database);
+        }
     }
 
-    <Q, R> void addOwn(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
+    /** Describes a service by its settings alone. */
+    public static ServiceDescription of(Map<String, ?> settings) {
+        return new ServiceDescription(null).addSettings(settings, Map.of());
+    }
+
+    /** Adds settings by their full keys, and clients. They replace earlier ones of the same name. */
+    public ServiceDescription addSettings(Map<String, ?> settings, Map<String, ?> objects) {
+        if (database != null && objects.containsKey("database") && !database.equals(objects.get("database"))) {
+            throw new ConfigurationException(
+                    "A client has the name 'database', but that is the data source of Coordkit.on. Rename the client");
+        }
+        settings.forEach((key, value) -> values.put(key.substring(PREFIX.length()), value));
+        clients.putAll(objects);
+        return this;
+    }
+
+    /** Returns a copy without the declarations. */
+    ServiceDescription onlySettings() {
+        ServiceDescription copy = new ServiceDescription(database);
+        copy.values.putAll(values);
+        copy.clients.putAll(clients);
+        return copy;
+    }
+
+    public void addXaDatabase(String resource, XADataSource source) {
+        Objects.requireNonNull(source, "source");
+        requireNew("database", partOfAKey("database", resource), xaDatabases.putIfAbsent(resource, source) == null);
+    }
+
+    public <Q, R> void addOwn(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         String participant = partOfAKey("participant", type.name());
         requireNew("participant", participant, !own.contains(participant) && !remotes.containsKey(participant));
         addLocal(type, steps);
         own.add(participant);
     }
 
-    <Q, R> void addServed(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
+    public <Q, R> void addServed(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         requireNew("served participant", type.name(), !served.contains(type.name()));
         addLocal(type, steps);
         served.add(type.name());
@@ -92,7 +151,7 @@ final class SetupDeclarations {
         }
     }
 
-    void addRemote(String participant, Remote remote) {
+    public void addRemote(String participant, Remote remote) {
         partOfAKey("participant", participant);
         requireNew(
                 "participant",
@@ -100,12 +159,12 @@ final class SetupDeclarations {
                 !own.contains(participant) && remotes.putIfAbsent(participant, remote) == null);
     }
 
-    void addDestination(String destination, Destination code) {
+    public void addDestination(String destination, Destination code) {
         requireNewDestination(destination);
         destinations.put(destination, Objects.requireNonNull(code, "destination"));
     }
 
-    void addRemoteDestination(String destination, Remote remote) {
+    public void addRemoteDestination(String destination, Remote remote) {
         requireNewDestination(partOfAKey("destination", destination));
         remoteDestinations.put(destination, remote);
     }
@@ -117,7 +176,7 @@ final class SetupDeclarations {
                 !destinations.containsKey(destination) && !remoteDestinations.containsKey(destination));
     }
 
-    void addServed(String destination, Destination code) {
+    public void addServed(String destination, Destination code) {
         Objects.requireNonNull(code, "destination");
         requireNew(
                 "served destination",
@@ -125,19 +184,25 @@ final class SetupDeclarations {
                 servedDestinations.putIfAbsent(destination, code) == null);
     }
 
-    void addAsked(String log, Remote remote) {
+    public void addAsked(String log, Remote remote) {
         requireNew("asked service", log, asked.putIfAbsent(log, remote) == null);
     }
 
-    void listen(TransportProvider.Listening where) {
+    public void listen(TransportProvider.Listening where) {
         if (listening != null) {
             throw new ConfigurationException("listen(...) was called twice, but a kit has only one server");
         }
         listening = where;
     }
 
-    /** Whether a declared saga has a remote step for this participant. */
-    boolean isCalledBySaga(String participant) {
+    /** Returns the participants in other processes, either those of sagas or those of transactions. */
+    Map<String, Remote> remotes(boolean ofSagas) {
+        Map<String, Remote> found = new TreeMap<>(remotes);
+        found.keySet().removeIf(participant -> isCalledBySaga(participant) != ofSagas);
+        return found;
+    }
+
+    private boolean isCalledBySaga(String participant) {
         return sagas.stream()
                 .flatMap(saga -> saga.steps().stream())
                 .anyMatch(step -> step.code() instanceof StepCode.Remote<?, ?, ?> remote

@@ -1,5 +1,7 @@
-package io.coordkit;
+package io.coordkit.internal.assembly;
 
+import io.coordkit.ConfigurationException;
+import io.coordkit.Coordkit;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.WorkGate;
@@ -15,31 +17,35 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server of {@link CoordkitSetup#listen}, if there is one. Thread-safe. */
+/**
+ * The server of {@code CoordkitSetup.listen}, if there is one. It takes its port early, and lets calls wait until the kit
+ * has started. Thread-safe.
+ */
 final class KitServer implements WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
 
-    private final SetupDeclarations declared;
+    private final ServiceDescription declared;
+    private final CompletableFuture<?> kitStart;
     private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
     private volatile TransportProvider.@Nullable Server server;
 
-    /** @param isAsked whether participants in other processes may ask this service for outcomes */
-    KitServer(SetupDeclarations declared, boolean isAsked) {
-        this.declared = declared;
+    KitServer(PartSettings settings, CompletableFuture<?> kitStart) {
+        this.declared = settings.service();
+        this.kitStart = kitStart;
         boolean serves = !declared.served.isEmpty() || !declared.servedDestinations.isEmpty();
         if (declared.listening == null && serves) {
             throw new ConfigurationException(
                     "serve(...) was called, but other services cannot reach this one. Call listen(address, access)");
         }
-        if (declared.listening != null && !serves && !isAsked) {
-            throw new ConfigurationException("listen(...) was called, but nobody would call this service. Offer a"
-                    + " participant or a destination with serve(...), or remove listen(...)");
-        }
-        if (declared.listening == null && isAsked) {
+        boolean isAsked = !declared.remotes(false).isEmpty()
+                || settings.isSet("tcc.participants")
+                || settings.isSet("two-phase.participants");
+        if (declared.listening == null && isAsked && declared.database != null) {
             log.warn("Participants in other processes cannot ask this service for outcomes. If it dies before a"
                     + " decision, their reservations stay. Call listen(address, access), unless your own server"
                     + " answers with kit.tcc().inquiries()");
@@ -53,8 +59,12 @@ final class KitServer implements WorkGate.Owner {
         }
         Map<String, Destination> destinations = new TreeMap<>();
         declared.servedDestinations.forEach((name, code) -> destinations.put(name, behindGate(name, code)));
-        TransportProvider.Served served = new TransportProvider.Served(
-                participants.served(BranchEndpoint.class), participants.served(SagaEndpoint.class), destinations, logs);
+        Map<String, BranchEndpoint> ofTransactions = participants.served(BranchEndpoint.class);
+        ofTransactions.replaceAll(
+                (name, endpoint) -> new StartingEndpoints.Branch(kitStart.thenApply(done -> endpoint)));
+        Map<String, SagaEndpoint> ofSagas = participants.served(SagaEndpoint.class);
+        ofSagas.replaceAll((name, endpoint) -> new StartingEndpoints.OfSaga(kitStart.thenApply(done -> endpoint)));
+        TransportProvider.Served served = new TransportProvider.Served(ofTransactions, ofSagas, destinations, logs);
         try {
             TransportProvider.Server started = listen(listening, served);
             server = started;
@@ -90,6 +100,7 @@ final class KitServer implements WorkGate.Owner {
     private Destination behindGate(String name, Destination code) {
         ApplicationFramework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
         return message -> gate.enter().run(() -> {
+            kitStart.get();
             code.deliver(message);
             WorkGate.requireNotExpired();
             return message;

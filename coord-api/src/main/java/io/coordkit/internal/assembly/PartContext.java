@@ -1,0 +1,85 @@
+package io.coordkit.internal.assembly;
+
+import io.coordkit.config.Settings;
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.KeyPrefix;
+import io.coordkit.internal.StoreUse;
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/**
+ * What a part knows beside the texts of its settings. The released interfaces of providers take only {@link Settings}, so
+ * the settings carry it.
+ *
+ * @param part such as {@code locks} or {@code ids.order.floor}; empty if the application opens the part by itself
+ */
+public record PartContext(ServiceDescription service, String part, Purpose purpose) {
+    /** Why a part is opened. */
+    public enum Purpose {
+        RUN,
+        /**
+         * For an operator's tool. Opening and reading create nothing, and need no right to write. The checks of the store's
+         * safety are skipped too. So what was opened must never be used to acquire locks, worker numbers or ranges of ids.
+         */
+        INSPECT,
+        /** As {@link #INSPECT}, only to check the settings. Tables may be missing. */
+        CHECK
+    }
+
+    /** For a part that the application opens by itself. */
+    public static PartContext alone() {
+        return new PartContext(new ServiceDescription(null), "", Purpose.RUN);
+    }
+
+    /** Returns the same settings for an operator's tool. */
+    public static Settings inspecting(Settings settings) {
+        PartContext context = settings.context();
+        return context.isReadOnly()
+                ? settings
+                : settings.withContext(new PartContext(context.service, context.part, Purpose.INSPECT));
+    }
+
+    public boolean isReadOnly() {
+        return purpose != Purpose.RUN;
+    }
+
+    public boolean isCheck() {
+        return purpose == Purpose.CHECK;
+    }
+
+    /** Empty for a service without a name. */
+    public Optional<String> serviceName() {
+        return new PartSettings(service).serviceName();
+    }
+
+    public ApplicationFramework framework() {
+        return Objects.requireNonNullElseGet(service.framework, ApplicationFramework::onClassPath);
+    }
+
+    /** Gives a part without a name this one. */
+    public PartContext orNamed(String name) {
+        return part.isEmpty() ? new PartContext(service, name, purpose) : this;
+    }
+
+    /** Returns the context of a store inside this part, such as {@code databases.stock} of {@code two-phase}. */
+    public PartContext below(String inner) {
+        return new PartContext(service, part + "." + inner, purpose);
+    }
+
+    /**
+     * Reports a store that the part has opened. A SQL database reports itself, when it has found its tables.
+     *
+     * @param keyStart see {@link KeyPrefix#of}
+     */
+    public void usesStore(String uri, Settings settings, String keyStart) {
+        if (!uri.matches("(?is)\\s*(jdbc:|-\\s).*") && !(settings.client(uri).orElse(null) instanceof DataSource)) {
+            service.stores.add(StoreUse.ofKeys(part, service.stores.address(uri), settings, keyStart));
+        }
+    }
+
+    /** Reports qualified names, separated by commas. They replace earlier ones in this database. */
+    public void usesTables(String url, String tables) {
+        service.stores.add(StoreUse.ofTables(part, url, tables));
+    }
+}

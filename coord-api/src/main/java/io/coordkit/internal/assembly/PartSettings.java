@@ -1,0 +1,200 @@
+package io.coordkit.internal.assembly;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
+import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.SpellingSuggestion;
+import io.coordkit.id.internal.IdView;
+import io.coordkit.internal.KeyPrefix;
+import io.coordkit.txn.internal.NamedLogs;
+import io.coordkit.txn.spi.TxnNames;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Gives each part of a service its settings, with the defaults that follow from the rest of the description. */
+public record PartSettings(ServiceDescription service, PartContext.Purpose purpose) {
+    static final String DATABASE = "app:database";
+
+    private static final List<String> PARTS =
+            List.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "participants");
+
+    public PartSettings(ServiceDescription service) {
+        this(service, PartContext.Purpose.RUN);
+    }
+
+    /** Refuses the keys that belong to no part, and wrong values for all parts. Each part checks its own keys. */
+    public void refuseUnknownParts() {
+        Settings all = all();
+        Set<String> names = new HashSet<>(PARTS);
+        CommonSetting.TABLE.rows().values().forEach(setting -> {
+            names.add(setting.name());
+            setting.find(all);
+        });
+        all.refuseNamesOtherThan(names);
+        PARTS.forEach(all::below);
+        shared(all);
+        serviceName(all);
+        all.refuseUnread();
+        all.below("participants")
+                .refuseNamesOtherThan(Set.of("threads", "reservation-ttl", "retention", "schema", "logs"));
+    }
+
+    /** Whether the user has set something below this beginning of a key, such as {@code locks}. */
+    boolean isSet(String start) {
+        return !all().below(start).names().isEmpty();
+    }
+
+    Set<String> tags() {
+        return all().below("ids").names();
+    }
+
+    /** Empty for a service without a name. */
+    public Optional<String> serviceName() {
+        return serviceName(all());
+    }
+
+    private Optional<String> serviceName(Settings all) {
+        Optional<String> set = CommonSetting.NAME.find(all);
+        if (service.name != null && set.isPresent() && !set.get().equals(service.name)) {
+            throw new ConfigurationException(
+                    "The name is '" + service.name + "', but coordkit.name is '" + set.get() + "'. Remove one of them");
+        }
+        try {
+            return Optional.ofNullable(service.name)
+                    .or(() -> set.map(TxnNames::home))
+                    .filter(name -> !name.equals(NamedLogs.UNNAMED));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(
+                    "coordkit.name must be 1 to 64 printable ASCII characters without spaces", e);
+        }
+    }
+
+    /** Returns the name by which participants know the log of {@code tcc} or {@code two-phase}. */
+    public String home(String part) {
+        Optional<String> set = all().text(part + ".home");
+        Optional<String> name = serviceName();
+        if (part.equals("two-phase")) {
+            // Participants in the settings know the log as "default", and would refuse another name.
+            return set.or(() -> name.filter(any -> !isSet("two-phase.participants")))
+                    .orElse(NamedLogs.UNNAMED);
+        }
+        if (name.isPresent() && set.isPresent() && !set.equals(name)) {
+            throw new ConfigurationException("The name is '" + name.get() + "', but coordkit.tcc.home is '" + set.get()
+                    + "'. Both name the transaction log, so remove one of them");
+        }
+        return set.or(() -> name).orElse(NamedLogs.UNNAMED);
+    }
+
+    /**
+     * Returns the service to which the log of {@code tcc} or {@code two-phase} must belong. Empty if the settings may share
+     * that log on purpose. With {@code Coordkit.on}, nobody has chosen the log, so a service without a name is checked too.
+     */
+    public Optional<String> ownerOfLog(String part) {
+        if (part.equals("two-phase") && all().text("two-phase.home").isPresent()) {
+            return Optional.empty();
+        }
+        return service.database == null ? serviceName() : Optional.of(home("tcc"));
+    }
+
+    /** Returns the settings below a name such as {@code locks}, {@code ids.order} or {@code participants}. */
+    public Settings of(String part) {
+        Settings all = all();
+        Settings own = all.below(part).withContext(new PartContext(service, part, purpose));
+        Map<String, String> defaults = shared(all);
+        if (part.equals("tcc") || part.equals("two-phase")) {
+            defaults.put("home", home(part));
+        }
+        if (service.database != null) {
+            if (part.startsWith("ids.")) {
+                addDefault(defaults, part, List.of("type"), IdView.SEGMENT);
+            }
+            addDefault(defaults, part, keysOfStore(part, all.below(part)), DATABASE);
+        }
+        return own.withDefaults(defaults);
+    }
+
+    /** A key with a blank value counts as set. The part then refuses it, so a missing variable moves nothing. */
+    private void addDefault(Map<String, String> defaults, String part, List<String> keys, String value) {
+        if (!keys.isEmpty() && keys.stream().noneMatch(key -> service.values.containsKey(part + "." + key))) {
+            defaults.put(keys.get(0), value);
+        }
+    }
+
+    /** Returns the key that names a part's durable store, followed by its alternatives. */
+    private static List<String> keysOfStore(String part, Settings own) {
+        return switch (part.startsWith("ids.")
+                ? SpellingSuggestion.plain(own.text("type").orElse(IdView.SEGMENT))
+                : part) {
+            case "locks" -> List.of("uri");
+            case "tcc", "two-phase" -> List.of("log", "jdbc-url");
+            case "outbox", "sagas" -> List.of("database");
+            case "snowflake" -> List.of("worker-store", "worker");
+            case "segment" -> isRedis(own) ? List.of("floor") : List.of("store", "jdbc-url");
+            default -> List.of();
+        };
+    }
+
+    /** Redis can lose data, so it needs a durable store below it. */
+    private static boolean isRedis(Settings ids) {
+        String store = ids.text("store").orElse("");
+        return ids.client(store)
+                .map(client ->
+                        client.getClass().getName().toLowerCase(Locale.ROOT).contains("redis"))
+                .orElseGet(() -> store.toLowerCase(Locale.ROOT).startsWith("redis"));
+    }
+
+    /** Returns the defaults that all parts get. */
+    private static Map<String, String> shared(Settings all) {
+        Map<String, String> shared = new HashMap<>();
+        all.text("schema").ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
+        KeyPrefix.of(all, "")
+                .name()
+                .ifPresent(prefix -> shared.putAll(Map.of("key-prefix", prefix, "worker-key-prefix", prefix)));
+        return shared;
+    }
+
+    /** Returns the settings of each log that served participants ask, by its name. */
+    public Map<String, Settings> askedLogs() {
+        String start = "participants.logs.";
+        Map<String, Map<String, Object>> values = new TreeMap<>();
+        service.values.forEach((key, value) -> {
+            if (key.startsWith(start)) {
+                String[] nameAndKey = key.substring(start.length()).split("\\.(?=[^.]*$)", 2); // a name may have dots
+                values.computeIfAbsent(nameAndKey[0], name -> new TreeMap<>())
+                        .put(nameAndKey.length == 2 ? nameAndKey[1] : "", value);
+            }
+        });
+        service.asked.forEach((name, remote) -> {
+            refuseIfSet(start + name + ".url");
+            refuseIfSet(start + name + ".secret");
+            values.computeIfAbsent(name, absent -> new TreeMap<>())
+                    .putAll(Map.of(
+                            "url",
+                            remote.url(),
+                            "secret",
+                            remote.secrets().isEmpty() ? "" : remote.secrets().sent()));
+        });
+        Map<String, Settings> logs = new TreeMap<>();
+        values.forEach((name, log) -> logs.put(
+                name, new Settings(ServiceDescription.PREFIX + start + name + ".", log).withClients(service.clients)));
+        return logs;
+    }
+
+    Settings all() {
+        return new Settings(ServiceDescription.PREFIX, service.values).withClients(service.clients);
+    }
+
+    /** @param key lacks {@code coordkit.} */
+    public void refuseIfSet(String key) {
+        if (service.values.containsKey(key)) {
+            throw new ConfigurationException(
+                    ServiceDescription.PREFIX + key + " is set, but the code declares that too. Remove one of them");
+        }
+    }
+}
