@@ -1,6 +1,7 @@
 package io.coordkit.config;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,10 +30,13 @@ public record TlsSettings(Optional<TrustManagerFactory> trust, Optional<KeyManag
      * @throws ConfigurationException if a file cannot be used; the message names the file
      */
     public static TlsSettings of(Settings settings) {
-        char[] password = settings.text("keystore-password").orElse("").toCharArray();
+        char[] password =
+                StoreSetting.KEYSTORE_PASSWORD.find(settings).orElse("").toCharArray();
         return new TlsSettings(
-                settings.text("ca").map(file -> trust(Path.of(file))),
-                settings.text("keystore").map(file -> keys(Path.of(file), password)));
+                StoreSetting.CA.find(settings).map(file -> trust(StoreSetting.CA.key(settings), Path.of(file))),
+                StoreSetting.KEYSTORE
+                        .find(settings)
+                        .map(file -> keys(StoreSetting.KEYSTORE.key(settings), Path.of(file), password)));
     }
 
     /**
@@ -49,22 +53,22 @@ public record TlsSettings(Optional<TrustManagerFactory> trust, Optional<KeyManag
         }
     }
 
-    private static TrustManagerFactory trust(Path file) {
+    private static TrustManagerFactory trust(String key, Path file) {
         try {
             return TlsFiles.trust(file);
         } catch (IOException | GeneralSecurityException e) {
-            throw new ConfigurationException("ca '" + file + "' must be a PEM file of certificates: " + e, e);
+            throw new ConfigurationException(key + " '" + file + "' must be a PEM file of certificates: " + e, e);
         }
     }
 
-    private static KeyManagerFactory keys(Path file, char[] password) {
+    private static KeyManagerFactory keys(String key, Path file, char[] password) {
         try {
             return TlsFiles.keyStore(file, password);
         } catch (KeyException e) {
-            throw new ConfigurationException("keystore cannot be used: " + e.getMessage(), e);
+            throw new ConfigurationException(key + " cannot be used: " + e.getMessage(), e);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new ConfigurationException(
-                    "keystore '" + file + "' cannot be opened with keystore-password: " + e, e);
+                    key + " '" + file + "' cannot be opened with " + key + "-password: " + e, e);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -56,9 +57,9 @@ public final class Credentials {
      */
     public static Credentials of(
             Settings settings, String keyStart, @Nullable String uriUser, @Nullable String uriPassword) {
-        String userKey = keyStart + "user";
-        String passwordKey = keyStart + "password";
-        String fileKey = keyStart + "password-file";
+        String userKey = keyStart + StoreSetting.USER.name();
+        String passwordKey = keyStart + StoreSetting.PASSWORD.name();
+        String fileKey = keyStart + StoreSetting.PASSWORD_FILE.name();
         Optional<String> inUri = Optional.ofNullable(uriUser).filter(text -> !text.isEmpty());
         Optional<String> user = settings.text(userKey);
         if (user.isPresent() && inUri.isPresent() && !user.equals(inUri)) {

@@ -2,6 +2,7 @@ package io.coordkit.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +35,7 @@ public final class KeyPrefix {
      * @throws ConfigurationException if the value is malformed
      */
     public static KeyPrefix of(Settings settings, String keyStart) {
-        String key = keyStart + "key-prefix";
+        String key = keyStart + StoreSetting.KEY_PREFIX.name();
         return settings.text(key)
                 .map(text -> parse(settings.fullKey(key), text))
                 .orElse(NONE);

@@ -1,6 +1,6 @@
 package io.coordkit.lock;
 
-import io.coordkit.lock.internal.engine.LockArguments;
+import io.coordkit.config.internal.LockSetting;
 import java.time.Duration;
 
 /**
@@ -19,18 +19,17 @@ import java.time.Duration;
 public record LockOptions(Duration ttl, int handOvers, boolean fair) {
 
     /** TTL 30 s, 64 local hand-overs, not fair. */
-    public static final LockOptions DEFAULTS = new LockOptions(Duration.ofSeconds(30), 64);
+    public static final LockOptions DEFAULTS =
+            new LockOptions(LockSetting.TTL.byDefault(), LockSetting.HAND_OVERS.byDefault());
 
     /** Creates options with {@code fair} set to false. */
     public LockOptions(Duration ttl, int handOvers) {
-        this(ttl, handOvers, false);
+        this(ttl, handOvers, LockSetting.FAIR.byDefault());
     }
 
     public LockOptions {
-        LockArguments.requireTtl("ttl", ttl);
-        if (handOvers < 0 || handOvers > 1023) {
-            throw new IllegalArgumentException("handOvers must be between 0 and 1023, was " + handOvers);
-        }
+        LockSetting.TTL.check(ttl);
+        LockSetting.HAND_OVERS.check(handOvers);
     }
 
     /** @param name the name of the duration in the message */

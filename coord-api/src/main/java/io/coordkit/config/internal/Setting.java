@@ -25,6 +25,7 @@ public record Setting<T extends Comparable<T>>(
         @Nullable T least,
         @Nullable T most,
         Help help) {
+    private static final Pattern HYPHEN = Pattern.compile("-(.)");
 
     /** The columns of the page on settings, in Markdown. */
     public record Help(String type, String byDefault, String range, String meaning) {}
@@ -65,11 +66,13 @@ public record Setting<T extends Comparable<T>>(
 
     /** Returns the argument of a builder if it is in range. Otherwise throws an {@link IllegalArgumentException}. */
     public T check(T argument) {
+        return check(HYPHEN.matcher(name).replaceAll(at -> at.group(1).toUpperCase(Locale.ROOT)), argument);
+    }
+
+    /** As {@link #check(Comparable)}, for a parameter with another name. */
+    public T check(String parameter, T argument) {
         problem(argument).ifPresent(problem -> {
-            String inJava = Pattern.compile("-(.)")
-                    .matcher(name)
-                    .replaceAll(at -> at.group(1).toUpperCase(Locale.ROOT));
-            throw new IllegalArgumentException(inJava + problem);
+            throw new IllegalArgumentException(parameter + problem);
         });
         return argument;
     }

@@ -29,6 +29,14 @@ public final class SettingTable {
         return Collections.unmodifiableMap(rows);
     }
 
+    /** Returns the full key of one of this table's settings. */
+    public String key(Setting<?> setting) {
+        return rows.keySet().stream()
+                .filter(key -> setting.equals(rows.get(key)))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Adds settings that an earlier table declares, with {@code keyStart} before their names. */
     void share(String keyStart, List<? extends Setting<?>> settings) {
         settings.forEach(setting -> rows.put(prefix + keyStart + setting.name(), setting));

@@ -54,7 +54,7 @@ public final class StoreSetting {
                     + " after a restart. Its directory must exist.");
 
     static final List<Setting<?>> OF_DATABASES = List.of(USER, PASSWORD, PASSWORD_FILE, SCHEMA);
-    static final List<Setting<?>> OF_TLS = List.of(CA, KEYSTORE, KEYSTORE_PASSWORD);
+    public static final List<Setting<?>> OF_TLS = List.of(CA, KEYSTORE, KEYSTORE_PASSWORD);
     static final List<Setting<?>> OF_REDIS =
             List.of(KEY_PREFIX, SENTINEL_USER, SENTINEL_PASSWORD, SENTINEL_PASSWORD_FILE, CLIENT);
     static final List<Setting<?>> OF_ALL =

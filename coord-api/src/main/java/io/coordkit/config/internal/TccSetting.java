@@ -41,8 +41,10 @@ public final class TccSetting {
             .help("Your own HTTP client, with its own settings for TLS");
     public static final Setting<Duration> LEASE = TABLE.duration("lease", "10s", "100ms", "1h")
             .help("The time from a dead coordinator's last renewal until others complete its transactions");
+    /** At least the longest timeout of a transaction. */
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "7d", "1h", null)
             .help("How long the log keeps finished transactions. The participants' `retention` must be longer.");
+
     public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "5s", "10ms", "10m")
             .help("How long one call to a participant may take before it is repeated");
     public static final Setting<Duration> LOG_TIMEOUT = TABLE.duration("log-timeout", "30s", "10ms", "10m")

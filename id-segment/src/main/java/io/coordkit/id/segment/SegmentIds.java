@@ -14,17 +14,7 @@ import java.util.function.LongSupplier;
  * the ids of these ranges one by one. Each generator has one tag, which is the name of its sequence of ids. For many
  * tags see {@link Segments}.
  *
- * <p><b>Settings</b> of generators of type {@code segment}:
- * <ul>
- * <li>{@code store} (required): the URI of the store, for example {@code jdbc:mysql://localhost/ids}. {@code jdbc-url}
- * is an alias. The store's own settings, usually {@code user}, {@code password} and {@code step}, have the same prefix
- * as this one.
- * <li>{@code mode}: {@code strict} (default) or {@code striped}, see {@link SegmentMode}.
- * <li>{@code runway}, {@code max-step} and {@code patience}: see {@link SegmentOptions}.
- * <li>{@code daily-digits}: if set, each id consists of the date and a counter with this many digits, which starts
- * again each day. {@code zone} (default {@code UTC}) is the time zone of that date. See {@link Segments#daily}. The
- * default of {@code step} is then a thousandth of the ids of one day.
- * </ul>
+ * <p>{@code docs/reference/settings.md} lists the settings of generators of type {@code segment}.
  *
  * <p><b>Promised:</b> ids never repeat across all processes that use one store. In
  * {@linkplain SegmentMode#STRICT strict} mode, ids ascend strictly in the order of this generator's calls. So strict

@@ -1,5 +1,7 @@
 package io.coordkit.id.segment;
 
+import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
 import java.time.Duration;
 
 /**
@@ -18,26 +20,23 @@ import java.time.Duration;
  *     exception
  */
 public record SegmentOptions(SegmentMode mode, Duration runway, int maxStep, Duration patience) {
-    private static final Duration MAX_RUNWAY = Duration.ofDays(1);
     static final int MAX_STEP = 1_000_000_000;
-    private static final Duration MIN_PATIENCE = Duration.ofMillis(1);
-    private static final Duration MAX_PATIENCE = Duration.ofHours(1);
 
     /** The default options. */
-    public static final SegmentOptions DEFAULTS =
-            new SegmentOptions(SegmentMode.STRICT, Duration.ofMinutes(1), 1_000_000, Duration.ofSeconds(10));
+    public static final SegmentOptions DEFAULTS = of(Settings.NONE);
 
     public SegmentOptions {
-        if (runway.isNegative() || runway.compareTo(MAX_RUNWAY) > 0) {
-            throw new IllegalArgumentException("runway must be between 0 and " + MAX_RUNWAY + ", was " + runway);
-        }
-        if (maxStep < 1 || maxStep > MAX_STEP) {
-            throw new IllegalArgumentException("maxStep must be between 1 and " + MAX_STEP + ", was " + maxStep);
-        }
-        if (patience.compareTo(MIN_PATIENCE) < 0 || patience.compareTo(MAX_PATIENCE) > 0) {
-            throw new IllegalArgumentException(
-                    "patience must be between " + MIN_PATIENCE + " and " + MAX_PATIENCE + ", was " + patience);
-        }
+        SegmentSetting.RUNWAY.check(runway);
+        SegmentSetting.MAX_STEP.check(maxStep);
+        SegmentSetting.PATIENCE.check(patience);
+    }
+
+    static SegmentOptions of(Settings settings) {
+        return new SegmentOptions(
+                SegmentSetting.MODE.choice(settings, SegmentMode.class),
+                SegmentSetting.RUNWAY.get(settings),
+                SegmentSetting.MAX_STEP.get(settings),
+                SegmentSetting.PATIENCE.get(settings));
     }
 
     /** Returns these options with another {@code mode}. */

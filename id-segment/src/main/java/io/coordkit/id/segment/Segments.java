@@ -1,6 +1,7 @@
 package io.coordkit.id.segment;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.RangeAllocator;
@@ -104,9 +105,7 @@ public final class Segments implements AutoCloseable {
     public IdGenerator daily(String tag, ZoneId zone, int digits) {
         requireOpen();
         IdTags.require(tag);
-        if (digits < 1 || digits > MAX_DIGITS) {
-            throw new IllegalArgumentException("digits must be between 1 and " + MAX_DIGITS + ", was " + digits);
-        }
+        SegmentSetting.DAILY_DIGITS.check("digits", digits);
         // The limit is small because other processes cannot use the numbers that this process has fetched.
         SegmentOptions dailyOptions = options.withMaxStep(Math.min(options.maxStep(), shareOfADay(digits)));
         DailyIds ids = DailyIds.open(

@@ -1,6 +1,7 @@
 package io.coordkit.id.snowflake;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SnowflakeSetting;
 import io.coordkit.id.IdRange;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,18 +30,15 @@ import java.time.temporal.ChronoUnit;
  */
 public record SnowflakeOptions(
         SnowflakeLayout layout, Instant epoch, Duration patience, Duration borrow, Duration window, Duration horizon) {
-    private static final Duration MIN_PATIENCE = Duration.ofMillis(1);
-    private static final Duration MIN_WINDOW = Duration.ofMillis(100);
-    private static final Duration LONGEST = Duration.ofHours(1);
 
     /** Layout 41/10/12, epoch 2024-01-01T00:00:00Z, patience 1 s, borrow 0, window 10 s, horizon 365 days. */
     public static final SnowflakeOptions DEFAULTS = new SnowflakeOptions(
-            SnowflakeLayout.DEFAULT,
-            Instant.parse("2024-01-01T00:00:00Z"),
-            Duration.ofSeconds(1),
-            Duration.ZERO,
-            Duration.ofSeconds(10),
-            Duration.ofDays(365));
+            SnowflakeLayout.parse(SnowflakeSetting.LAYOUT.byDefault()),
+            Instant.parse(SnowflakeSetting.EPOCH.byDefault()),
+            SnowflakeSetting.PATIENCE.byDefault(),
+            SnowflakeSetting.BORROW.byDefault(),
+            SnowflakeSetting.WINDOW.byDefault(),
+            SnowflakeSetting.HORIZON.byDefault());
 
     public SnowflakeOptions {
         if (epoch.isBefore(Instant.EPOCH)
@@ -49,18 +47,10 @@ public record SnowflakeOptions(
             throw new IllegalArgumentException(
                     "epoch must be a multiple of " + layout.unit() + " after " + Instant.EPOCH + ", was " + epoch);
         }
-        requireBetween("patience", patience, MIN_PATIENCE, LONGEST);
-        requireBetween("borrow", borrow, Duration.ZERO, LONGEST);
-        requireBetween("window", window, MIN_WINDOW, LONGEST);
-        if (horizon.isNegative()) {
-            throw new IllegalArgumentException("horizon must not be negative, was " + horizon);
-        }
-    }
-
-    private static void requireBetween(String name, Duration value, Duration least, Duration most) {
-        if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-            throw new IllegalArgumentException(name + " must be between " + least + " and " + most + ", was " + value);
-        }
+        SnowflakeSetting.PATIENCE.check(patience);
+        SnowflakeSetting.BORROW.check(borrow);
+        SnowflakeSetting.WINDOW.check(window);
+        SnowflakeSetting.HORIZON.check(horizon);
     }
 
     /** Returns these options with another {@code layout}. */

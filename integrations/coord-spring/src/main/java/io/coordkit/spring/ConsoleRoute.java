@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
@@ -36,7 +37,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ConsoleRoute extends FilterRegistrationBean<Filter> {
     private static final String NAME = "coordkit-console";
-    private static final String ROLE = "coordkit.console.role";
+    private static final String ROLE = SpringSetting.TABLE.key(SpringSetting.CONSOLE_ROLE);
     /** As in the servlet specification. */
     private static final String ANY_USER = "**";
 
@@ -52,12 +53,13 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
         String servlet = hasOwnPort ? "" : text(properties, "spring.mvc.servlet.path", "");
         String actuator = text(properties, "management.endpoints.web.base-path", "/actuator");
         path = String.join("/", "", servlet, actuator, NAME).replaceAll("/+", "/");
-        role = text(properties, ROLE, "COORDKIT").strip();
+        role = text(properties, ROLE, SpringSetting.CONSOLE_ROLE.byDefault()).strip();
         if (role.isEmpty()) {
             throw new ConfigurationException(ROLE + " is empty. Name a role, or ** for all users who have logged in");
         }
-        boolean isReadOnly =
-                properties.bind("coordkit.console.read-only", Boolean.class).orElse(true);
+        boolean isReadOnly = properties
+                .bind(SpringSetting.TABLE.key(SpringSetting.CONSOLE_READ_ONLY), Boolean.class)
+                .orElse(SpringSetting.CONSOLE_READ_ONLY.byDefault());
         ApplicationIdentity identity = ApplicationIdentity.ofRunning(
                 text(properties, "spring.application.name", ""),
                 () -> beans.getBeanProvider(CoordkitParts.class).stream()

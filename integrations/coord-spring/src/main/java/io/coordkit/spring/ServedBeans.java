@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -16,7 +17,7 @@ import org.springframework.util.ClassUtils;
 
 /** Finds the participants of sagas, and the destinations of messages, that {@link HttpRoute} serves. */
 record ServedBeans(BeanFactory beans, Binder properties) {
-    private static final String DESTINATIONS = "coordkit.http.destinations";
+    private static final String DESTINATIONS = SpringSetting.TABLE.key(SpringSetting.HTTP_DESTINATIONS);
 
     /** Returns the beans of type {@link GuardedSagaParticipant}, by the names of their participants. */
     Map<String, SagaEndpoint> sagaParticipants() {

@@ -44,25 +44,7 @@ import io.etcd.jetcd.Client;
  *
  * <h2>Settings</h2>
  *
- * <p>{@link io.coordkit.lock.Locks#open(String, io.coordkit.config.Settings, io.coordkit.observe.CoordObserver)} reads
- * these settings, in addition to those of all lock clients:
- *
- * <table>
- * <caption>Settings of locks on etcd</caption>
- * <tr><th>Key</th><th>Default</th><th>Values</th><th>Meaning</th></tr>
- * <tr><td>{@code coordkit.locks.ca}</td><td>the certificates that Java trusts</td><td>a PEM file</td><td>the
- * certificates to trust; only with TLS</td></tr>
- * <tr><td>{@code coordkit.locks.keystore}</td><td>none</td><td>a PKCS#12 or JKS file</td><td>the client's own
- * certificate and key, for servers that require them; only with TLS</td></tr>
- * <tr><td>{@code coordkit.locks.keystore-password}</td><td>empty</td><td>text</td><td>the password of the
- * keystore</td></tr>
- * <tr><td>{@code coordkit.locks.user}, {@code coordkit.locks.password}</td><td>those in the URI</td><td>text</td><td>the
- * account in etcd</td></tr>
- * <tr><td>{@code coordkit.locks.password-file}</td><td>none</td><td>a file</td><td>contains the password, and is read
- * again for each login</td></tr>
- * <tr><td>{@code coordkit.locks.key-prefix}</td><td>none</td><td>a name such as {@code shop}</td><td>all keys then begin
- * with {@code shop/}</td></tr>
- * </table>
+ * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}.
  *
  * <p>The returned clients are thread-safe.
  */

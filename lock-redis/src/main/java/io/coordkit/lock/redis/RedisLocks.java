@@ -90,35 +90,8 @@ import org.redisson.api.RedissonClient;
  *
  * <h2>Settings</h2>
  *
- * <p>{@link Locks#open(String, Settings, CoordObserver)} reads these settings, in addition to those of all lock
- * clients:
- *
- * <table>
- * <caption>Settings of locks on Redis</caption>
- * <tr><th>Key</th><th>Default</th><th>Values</th><th>Meaning</th></tr>
- * <tr><td>{@code coordkit.locks.user}, {@code coordkit.locks.password}</td><td>those in the URI</td><td>text</td><td>the
- * account at the servers</td></tr>
- * <tr><td>{@code coordkit.locks.password-file}</td><td>none</td><td>a file</td><td>contains the password, and is read
- * for each new connection</td></tr>
- * <tr><td>{@code coordkit.locks.ca}</td><td>the certificates that Java trusts</td><td>a PEM file</td><td>the
- * certificates to trust; only with TLS</td></tr>
- * <tr><td>{@code coordkit.locks.keystore}</td><td>none</td><td>a PKCS#12 or JKS file</td><td>the client's own
- * certificate and key; only with TLS. Redis requires them unless {@code tls-auth-clients} is {@code no}</td></tr>
- * <tr><td>{@code coordkit.locks.keystore-password}</td><td>empty</td><td>text</td><td>the password of the
- * keystore</td></tr>
- * <tr><td>{@code coordkit.locks.sentinel-user}</td><td>the default user</td><td>text</td><td>the user for the login at
- * the sentinels</td></tr>
- * <tr><td>{@code coordkit.locks.sentinel-password}</td><td>none</td><td>text</td><td>the password for the login at the
- * sentinels</td></tr>
- * <tr><td>{@code coordkit.locks.sentinel-password-file}</td><td>none</td><td>a file</td><td>contains that password, and
- * is read for each new connection</td></tr>
- * <tr><td>{@code coordkit.locks.eviction-allowed}</td><td>{@code false}</td><td>{@code true},
- * {@code false}</td><td>whether to accept a Redis that may evict locks, see
- * {@link RedisLockOptions#evictionAllowed}</td></tr>
- * <tr><td>{@code coordkit.locks.key-prefix}</td><td>none</td><td>a name such as {@code shop}</td><td>stands with a
- * colon before all keys and channels, so that applications can share a Redis. The user's rights then need the patterns
- * {@code ~shop:* &shop:*}</td></tr>
- * </table>
+ * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}. With the {@code key-prefix}
+ * {@code shop}, the user's rights need the patterns {@code ~shop:* &shop:*}.
  *
  * <p>The returned clients are thread-safe.
  */

@@ -46,30 +46,8 @@ import org.redisson.api.RedissonClient;
  * connections use TLS, and the servers' certificates must contain the host names. User and password are
  * percent-encoded. If the text before the {@code @} has no colon, it is the default user's password.
  *
- * <p>The method reads these settings, in addition to those of all lock clients:
- *
- * <table>
- * <caption>Settings of Redlock</caption>
- * <tr><th>Key</th><th>Default</th><th>Values</th><th>Meaning</th></tr>
- * <tr><td>{@code coordkit.locks.max-ttl}</td><td>{@code PT30S}</td><td>{@code PT0.1S} to {@code PT24H}</td><td>the
- * longest TTL or lease of any lock on these nodes, see {@link RedlockOptions#maxTtl}</td></tr>
- * <tr><td>{@code coordkit.locks.node-timeout}</td><td>{@code PT0.5S}</td><td>{@code PT0.01S} to a quarter of the max
- * TTL, and at most half of the TTL</td><td>how long to wait for the answer of one node, see
- * {@link RedlockOptions#nodeTimeout}</td></tr>
- * <tr><td>{@code coordkit.locks.user}, {@code coordkit.locks.password}</td><td>those in the URI</td><td>text</td><td>the
- * account at the servers</td></tr>
- * <tr><td>{@code coordkit.locks.password-file}</td><td>none</td><td>a file</td><td>contains the password, and is read
- * for each new connection</td></tr>
- * <tr><td>{@code coordkit.locks.ca}</td><td>the certificates that Java trusts</td><td>a PEM file</td><td>the
- * certificates to trust; only with TLS</td></tr>
- * <tr><td>{@code coordkit.locks.keystore}</td><td>none</td><td>a PKCS#12 or JKS file</td><td>the client's own
- * certificate and key; only with TLS. Redis requires them unless {@code tls-auth-clients} is {@code no}</td></tr>
- * <tr><td>{@code coordkit.locks.keystore-password}</td><td>empty</td><td>text</td><td>the password of the
- * keystore</td></tr>
- * <tr><td>{@code coordkit.locks.key-prefix}</td><td>none</td><td>a name such as {@code shop}</td><td>stands with a
- * colon before all keys and channels, so that applications can share the nodes. The user's rights then need the patterns
- * {@code ~shop:* &shop:*}</td></tr>
- * </table>
+ * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}. With the {@code key-prefix}
+ * {@code shop}, the user's rights need the patterns {@code ~shop:* &shop:*}.
  *
  * <p>The returned clients are thread-safe.
  */

@@ -1,6 +1,8 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.Setting;
+import io.coordkit.config.internal.StoreSetting;
 import java.time.Duration;
 
 /**
@@ -14,25 +16,19 @@ import java.time.Duration;
  *     half of a lock's TTL, and should be far below that
  */
 public record RedlockOptions(Duration maxTtl, Duration nodeTimeout) {
-    private static final Duration MIN_MAX_TTL = Duration.ofMillis(100);
-    private static final Duration MAX_MAX_TTL = Duration.ofDays(1);
-    private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
     private static final int TIMEOUTS_PER_MAX_TTL = 4;
     private static final int TIMEOUTS_PER_TTL = 2;
 
     /** {@code maxTtl} 30 s, {@code nodeTimeout} 500 ms. */
-    public static final RedlockOptions DEFAULTS = new RedlockOptions(Duration.ofSeconds(30), Duration.ofMillis(500));
+    public static final RedlockOptions DEFAULTS =
+            new RedlockOptions(StoreSetting.MAX_TTL.byDefault(), StoreSetting.NODE_TIMEOUT.byDefault());
 
     public RedlockOptions {
-        if (maxTtl.compareTo(MIN_MAX_TTL) < 0 || maxTtl.compareTo(MAX_MAX_TTL) > 0) {
-            throw new IllegalArgumentException(
-                    "maxTtl must be between " + MIN_MAX_TTL + " and " + MAX_MAX_TTL + ", was " + maxTtl);
-        }
-        Duration longest = maxTtl.dividedBy(TIMEOUTS_PER_MAX_TTL);
-        if (nodeTimeout.compareTo(MIN_TIMEOUT) < 0 || nodeTimeout.compareTo(longest) > 0) {
-            throw new IllegalArgumentException("nodeTimeout must be between " + MIN_TIMEOUT + " and " + longest
-                    + ", a quarter of the max TTL, was " + nodeTimeout);
-        }
+        nodeTimeouts(StoreSetting.MAX_TTL.check(maxTtl)).check(nodeTimeout);
+    }
+
+    static Setting<Duration> nodeTimeouts(Duration maxTtl) {
+        return StoreSetting.NODE_TIMEOUT.atMost(maxTtl.dividedBy(TIMEOUTS_PER_MAX_TTL));
     }
 
     /** Returns these options with another {@code maxTtl}. */
@@ -51,13 +47,17 @@ public record RedlockOptions(Duration maxTtl, Duration nodeTimeout) {
      * @throws ConfigurationException if the TTL does not fit these options
      */
     void requireTtl(Duration ttl) {
+        requireTtl("ttl", ttl);
+    }
+
+    void requireTtl(String key, Duration ttl) {
         if (ttl.compareTo(maxTtl) > 0) {
-            throw new ConfigurationException("ttl must be at most the max TTL of these nodes, " + maxTtl + ", was "
+            throw new ConfigurationException(key + " must be at most the max TTL of these nodes, " + maxTtl + ", was "
                     + ttl + ". Shorten the TTL, or raise the max TTL of all clients and nodes");
         }
         if (nodeTimeout.multipliedBy(TIMEOUTS_PER_TTL).compareTo(ttl) > 0) {
-            throw new ConfigurationException("ttl must be at least twice the node timeout of " + nodeTimeout + ", was "
-                    + ttl + ". Lengthen the TTL, or shorten the node timeout");
+            throw new ConfigurationException(key + " must be at least twice the node timeout of " + nodeTimeout
+                    + ", was " + ttl + ". Lengthen the TTL, or shorten the node timeout");
         }
     }
 

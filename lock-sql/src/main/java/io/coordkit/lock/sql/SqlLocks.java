@@ -53,19 +53,8 @@ import javax.sql.DataSource;
  *
  * <h2>Settings</h2>
  *
- * <p>{@link io.coordkit.lock.Locks#open(String, io.coordkit.config.Settings, io.coordkit.observe.CoordObserver)} reads
- * these settings, in addition to those of all lock clients:
- *
- * <table>
- * <caption>Settings of locks in a database</caption>
- * <tr><th>Key</th><th>Default</th><th>Values</th><th>Meaning</th></tr>
- * <tr><td>{@code coordkit.locks.user}</td><td>none</td><td>text</td><td>the database user</td></tr>
- * <tr><td>{@code coordkit.locks.password}</td><td>none</td><td>text</td><td>the password of the database user</td></tr>
- * <tr><td>{@code coordkit.locks.password-file}</td><td>none</td><td>path</td><td>a file that contains the password. It
- * is read for each new connection</td></tr>
- * <tr><td>{@code coordkit.locks.schema}</td><td>that of the connection</td><td>text</td><td>the schema of the lock
- * table; on MySQL and MariaDB, its database. Clients exclude each other only if they use the same table</td></tr>
- * </table>
+ * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}. Clients exclude each other
+ * only if they use the same table.
  *
  * <p>The returned clients are thread-safe.
  */

@@ -1,8 +1,8 @@
 package io.coordkit.lock.zookeeper;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.LockSetting;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
@@ -39,6 +39,6 @@ public final class ZooKeeperLockProvider implements LockBackendProvider {
     }
 
     private static Duration ttl(Settings settings) {
-        return settings.duration("ttl").orElse(LockOptions.DEFAULTS.ttl());
+        return LockSetting.TTL.get(settings);
     }
 }

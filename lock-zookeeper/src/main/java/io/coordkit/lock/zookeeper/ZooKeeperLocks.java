@@ -76,26 +76,7 @@ import org.apache.curator.framework.CuratorFramework;
  *
  * <h2>Settings</h2>
  *
- * <p>{@link Locks#open(String, Settings, CoordObserver)} reads these settings, in addition to those of all lock
- * clients:
- *
- * <table>
- * <caption>Settings of locks on ZooKeeper</caption>
- * <tr><th>Key</th><th>Default</th><th>Values</th><th>Meaning</th></tr>
- * <tr><td>{@code coordkit.locks.ca}</td><td>the certificates that Java trusts</td><td>a PEM file</td><td>the
- * certificates to trust; only with TLS</td></tr>
- * <tr><td>{@code coordkit.locks.keystore}</td><td>none</td><td>a file that ends in {@code .p12}, {@code .jks} or
- * {@code .pem}</td><td>the client's own certificate and key; only with TLS. ZooKeeper requires them unless
- * {@code ssl.clientAuth} is {@code none}</td></tr>
- * <tr><td>{@code coordkit.locks.keystore-password}</td><td>empty</td><td>text</td><td>the password of the
- * keystore</td></tr>
- * <tr><td>{@code coordkit.locks.user}, {@code coordkit.locks.password}</td><td>those in the URI</td><td>text</td><td>the
- * account</td></tr>
- * <tr><td>{@code coordkit.locks.password-file}</td><td>none</td><td>a file</td><td>contains the password, which may
- * change</td></tr>
- * <tr><td>{@code coordkit.locks.key-prefix}</td><td>none</td><td>a name such as {@code shop}</td><td>the nodes lie below
- * {@code /shop/coordkit}, inside the chroot or Curator's namespace</td></tr>
- * </table>
+ * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}.
  *
  * <p>The returned clients are thread-safe.
  */

@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.LockSetting;
 import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
 import io.coordkit.internal.SecretMasking;
@@ -9,7 +10,6 @@ import io.coordkit.internal.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
-import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Locks;
@@ -92,7 +92,7 @@ final class LockRunCommand implements Subcommand {
             call.message("'" + words.get(0) + "' was not found, or is not executable. The lock was not requested");
             return NO_SUCH_COMMAND;
         }
-        Duration ttl = settings.duration("ttl").orElse(LockOptions.DEFAULTS.ttl());
+        Duration ttl = LockSetting.TTL.get(settings);
         StopSignal stop = call.closeLater(StopSignal.watch());
         LockClient locks = call.closeLater(Locks.open(uri, settings, CoordObserver.NONE));
         Mutex mutex = atLeast.isZero()

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
@@ -37,18 +38,14 @@ public record XaDatabase(
         Duration patience,
         Duration idleTimeout,
         Duration answerTimeout) {
-    private static final int MOST_CONNECTIONS = 1_000;
 
     /** Checks the name, and that each number and time is in its range. */
     public XaDatabase {
         TxnNames.participant(name);
-        if (maxConnections < 1 || maxConnections > MOST_CONNECTIONS) {
-            throw new IllegalArgumentException(
-                    "maxConnections must be 1 to " + MOST_CONNECTIONS + ", was " + maxConnections);
-        }
+        TwoPhaseSetting.MAX_CONNECTIONS.check(maxConnections);
         require("patience", patience, Duration.ofMillis(1), Duration.ofHours(1));
-        require("idleTimeout", idleTimeout, Duration.ofSeconds(1), Duration.ofHours(8));
-        require("answerTimeout", answerTimeout, Duration.ofSeconds(1), Duration.ofHours(8));
+        TwoPhaseSetting.IDLE_TIMEOUT.check(idleTimeout);
+        TwoPhaseSetting.ANSWER_TIMEOUT.check(answerTimeout);
     }
 
     /**
@@ -56,7 +53,13 @@ public record XaDatabase(
      * connection, and 60 s each for the idle timeout and the answer timeout.
      */
     public static XaDatabase of(String name, XADataSource source) {
-        return new XaDatabase(name, source, 32, Duration.ofSeconds(5), Duration.ofSeconds(60), Duration.ofSeconds(60));
+        return new XaDatabase(
+                name,
+                source,
+                TwoPhaseSetting.MAX_CONNECTIONS.byDefault(),
+                Duration.ofSeconds(5),
+                TwoPhaseSetting.IDLE_TIMEOUT.byDefault(),
+                TwoPhaseSetting.ANSWER_TIMEOUT.byDefault());
     }
 
     /**

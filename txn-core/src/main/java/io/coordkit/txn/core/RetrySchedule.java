@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.internal.Backoff;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
@@ -15,20 +16,14 @@ import java.util.function.DoubleSupplier;
  * @param jitter the random part of each wait: 0 for none, 1 for all of it
  */
 public record RetrySchedule(Duration first, Duration max, double factor, double jitter) {
-    private static final Duration MIN_FIRST = Duration.ofMillis(1);
-    private static final Duration MAX_MAX = Duration.ofHours(1);
 
     /** The first wait is 100 ms. Each further wait is twice as long, up to 10 s. Half of each wait is random. */
     public static final RetrySchedule DEFAULTS =
-            new RetrySchedule(Duration.ofMillis(100), Duration.ofSeconds(10), 2.0, 0.5);
+            new RetrySchedule(TccSetting.RETRY_FIRST.byDefault(), TccSetting.RETRY_MAX.byDefault(), 2.0, 0.5);
 
     public RetrySchedule {
-        if (first.compareTo(MIN_FIRST) < 0) {
-            throw new IllegalArgumentException("first must be " + MIN_FIRST + " or longer, was " + first);
-        }
-        if (max.compareTo(first) < 0 || max.compareTo(MAX_MAX) > 0) {
-            throw new IllegalArgumentException("max must be between " + first + " and " + MAX_MAX + ", was " + max);
-        }
+        TccSetting.RETRY_FIRST.check("first", first);
+        TccSetting.RETRY_MAX.atLeast(first).check("max", max);
         if (!(factor >= 1 && factor <= 10)) {
             throw new IllegalArgumentException("factor must be between 1 and 10, was " + factor);
         }

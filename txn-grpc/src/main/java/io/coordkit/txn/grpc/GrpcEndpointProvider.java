@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.TlsKeys;
 import io.coordkit.internal.VersionConflict;
 import io.coordkit.internal.tls.TlsFiles;
 import io.coordkit.txn.internal.TransportProvider;
@@ -107,9 +109,9 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
             return InsecureChannelCredentials.create();
         }
         TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
-        Optional<File> ca = settings.text("ca").map(File::new);
-        Optional<File> certificate = settings.text("certificate").map(File::new);
-        Optional<File> key = settings.text("key").map(File::new);
+        Optional<File> ca = TccSetting.CA.find(settings).map(File::new);
+        Optional<File> certificate = TccSetting.CERTIFICATE.find(settings).map(File::new);
+        Optional<File> key = TccSetting.KEY.find(settings).map(File::new);
         if (certificate.isPresent() != key.isPresent()) {
             throw new ConfigurationException(settings.fullKey("certificate") + " and " + settings.fullKey("key")
                     + " need each other: set both or none");
@@ -124,7 +126,7 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
             return tls.build();
         } catch (IOException | GeneralSecurityException e) {
             throw new ConfigurationException(
-                    "A file for TLS in " + settings.fullKey("ca") + ", certificate or key cannot be used: " + e, e);
+                    "A file for TLS in " + TlsKeys.filesOfEndpoint(settings) + " cannot be used: " + e, e);
         }
     }
 
@@ -141,7 +143,7 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
 
     static Access access(Settings settings) {
         try {
-            return settings.text("secret").map(Access::secret).orElseGet(Access::open);
+            return TccSetting.SECRET.find(settings).map(Access::secret).orElseGet(Access::open);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(settings.fullKey(String.valueOf(e.getMessage())), e);
         }

@@ -2,6 +2,9 @@ package io.coordkit.txn.http;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.Setting;
+import io.coordkit.config.internal.TccSetting;
+import io.coordkit.internal.TlsKeys;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -16,7 +19,7 @@ final class EndpointSettings {
 
     static HttpAccess access(Settings settings) {
         try {
-            return settings.text("secret").map(HttpAccess::secret).orElseGet(HttpAccess::open);
+            return TccSetting.SECRET.find(settings).map(HttpAccess::secret).orElseGet(HttpAccess::open);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(settings.fullKey(String.valueOf(e.getMessage())), e);
         }
@@ -24,7 +27,7 @@ final class EndpointSettings {
 
     /** Reads the settings for TLS only if they have an effect. Otherwise, they are reported as unused. */
     static HttpClientSource clients(URI url, Settings settings, HttpAccess access, Duration timeout) {
-        Optional<String> name = settings.text("http-client");
+        Optional<String> name = TccSetting.HTTP_CLIENT.find(settings);
         if (name.isEmpty()) {
             return HttpClientSource.own("https".equalsIgnoreCase(url.getScheme()) ? tls(settings) : null, timeout);
         }
@@ -41,22 +44,22 @@ final class EndpointSettings {
 
     /** Null for the JVM's defaults. */
     private static @Nullable SSLContext tls(Settings settings) {
-        Path ca = file(settings, "ca");
-        Path certificate = file(settings, "certificate");
-        Path key = file(settings, "key");
+        Path ca = file(settings, TccSetting.CA);
+        Path certificate = file(settings, TccSetting.CERTIFICATE);
+        Path key = file(settings, TccSetting.KEY);
         if ((certificate == null) != (key == null)) {
             throw new ConfigurationException(settings.fullKey("certificate") + " and " + settings.fullKey("key")
                     + " need each other: set both or none");
         }
         return ca == null && key == null
                 ? null
-                : PemTls.context(ca, certificate, key, settings.fullKey("ca") + ", certificate or key");
+                : PemTls.context(ca, certificate, key, TlsKeys.filesOfEndpoint(settings));
     }
 
-    private static @Nullable Path file(Settings settings, String key) {
-        Optional<String> name = settings.text(key);
+    private static @Nullable Path file(Settings settings, Setting<String> setting) {
+        Optional<String> name = setting.find(settings);
         if (name.filter(text -> text.contains("-----BEGIN")).isPresent()) { // a message about the file would show it
-            throw new ConfigurationException(settings.fullKey(key) + " must be the name of a file, not its content");
+            throw new ConfigurationException(setting.key(settings) + " must be the name of a file, not its content");
         }
         return name.map(Path::of).orElse(null);
     }

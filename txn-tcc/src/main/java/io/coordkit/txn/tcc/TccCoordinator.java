@@ -31,23 +31,7 @@ import java.time.Duration;
  * independently for each branch. If the log does not answer, the outcome is {@link Outcome.Unknown}. The coordinator
  * then asks the log in the background until it knows the decision.
  *
- * <p><b>Settings</b> in {@link io.coordkit.CoordkitConfig} properties, below {@code coordkit.tcc}. All
- * settings are explained in docs/reference/settings.md.
- *
- * <ul>
- *   <li>{@code log} (required): a JDBC URL, with {@code user}, and {@code password} or {@code password-file}. For a
- *       single process, it can also be a directory such as {@code file:/var/lib/shop/txn}. {@code jdbc-url} is another
- *       name for this setting
- *   <li>{@code home}, {@code name}, {@code lease}, {@code retention}, {@code retry-first}, {@code retry-max},
- *       {@code max-attempts}, {@code permits}, {@code call-timeout}, {@code log-timeout}: see the methods of
- *       {@link CoordinatorBuilder}
- *   <li>{@code replaces}: only if this log replaces a lost one, see {@link CoordinatorBuilder#replaces}
- *   <li>{@code participants.<name>}: a URI such as {@code http://host:port/path} or {@code grpc://host:port}. The
- *       schemes {@code https} and {@code grpcs} use TLS
- *   <li>{@code endpoints.secret}: the secret that the participants' services require
- *   <li>{@code endpoints.ca}, {@code endpoints.certificate}, {@code endpoints.key}: PEM files for TLS
- *   <li>{@code endpoints.http-client}: {@code app:} and the name of the application's own {@code HttpClient}
- * </ul>
+ * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.tcc}.
  *
  * <p>Thread-safe. When the coordinator is closed, the log and the participants that it was given stay open.
  *

@@ -60,6 +60,9 @@ public final class EtcdConnection {
     private static ClientBuilder builder(EtcdAddress address, Settings settings, String keyStart) {
         Credentials account = address.account(settings, keyStart);
         TlsSettings tls = TlsKeys.read(settings, keyStart);
+        if (!address.tls()) {
+            TlsKeys.refuse(settings, keyStart, address.toString(), "make the URI begin with etcds instead of etcd");
+        }
         ClientBuilder builder = Client.builder()
                 .endpoints(address.endpoints())
                 .waitForReady(false)
@@ -76,8 +79,6 @@ public final class EtcdConnection {
                         .authInterceptors(new CurrentPassword(account)));
         if (address.tls()) {
             builder.sslContext(context(tls));
-        } else {
-            tls.refuseWithoutTls(address.toString(), "make the URI begin with etcds instead of etcd");
         }
         return builder;
     }

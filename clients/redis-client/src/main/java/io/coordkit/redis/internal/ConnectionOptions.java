@@ -42,9 +42,9 @@ public record ConnectionOptions(Limits limits, TlsSettings tls, Credentials sent
     public static ConnectionOptions of(Limits limits, RedisAddress address, Settings settings, String keyStart) {
         TlsSettings tls = TlsKeys.read(settings, keyStart);
         if (!address.tls()) {
-            tls.refuseWithoutTls(address.toString(), "make the URI begin with rediss instead of redis");
+            TlsKeys.refuse(settings, keyStart, address.toString(), "make the URI begin with rediss instead of redis");
         }
         Credentials sentinelLogin = Credentials.of(settings, keyStart + "sentinel-", null, null);
-        return new ConnectionOptions(limits, tls, sentinelLogin, settings.text(keyStart + "client"));
+        return new ConnectionOptions(limits, tls, sentinelLogin, RedisClients.chosen(settings, keyStart));
     }
 }

@@ -3,6 +3,7 @@ package io.coordkit.redis.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.Credentials;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -191,7 +192,10 @@ public record RedisAddress(
         if (login.password().isPresent()) {
             return new RedisAddress(topology, tls, nodes, masterName, database, user, password, login);
         }
-        if (settings.text(keyStart + "user").isPresent()) { // the client would log in as the default user
+        if (StoreSetting.USER
+                .after(keyStart)
+                .find(settings)
+                .isPresent()) { // the client would log in as the default user
             throw new ConfigurationException(settings.fullKey(keyStart + "user") + " is set, but no password. Set "
                     + settings.fullKey(keyStart + "password") + " or " + settings.fullKey(keyStart + "password-file"));
         }

@@ -2,6 +2,9 @@ package io.coordkit.redis.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
+import io.coordkit.config.internal.Setting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.VersionConflict;
 import java.util.Comparator;
@@ -30,7 +33,8 @@ public final class RedisClients {
      */
     public static RedisConnection open(RedisAddress address, ConnectionOptions options) {
         try {
-            return VersionConflict.explaining(() -> provider(options.client()).open(address, options));
+            return VersionConflict.explaining(
+                    () -> provider(StoreSetting.CLIENT.name(), options.client()).open(address, options));
         } catch (BackendUnreachableException e) {
             throw explained(address, e);
         }
@@ -49,7 +53,14 @@ public final class RedisClients {
                 .map(ServiceLoader.Provider::get);
     }
 
-    private static RedisClientProvider provider(Optional<String> wanted) {
+    /** Returns the setting {@code client}, and refuses a library that is not on the class path. */
+    public static Optional<String> chosen(Settings settings, String keyStart) {
+        Setting<String> client = StoreSetting.CLIENT.after(keyStart);
+        return client.find(settings)
+                .map(name -> provider(client.key(settings), Optional.of(name)).name());
+    }
+
+    private static RedisClientProvider provider(String key, Optional<String> wanted) {
         List<RedisClientProvider> available = providers()
                 .filter(RedisClientProvider::isAvailable)
                 .sorted(Comparator.comparing(provider -> !provider.name().equals(FIRST)))
@@ -66,8 +77,7 @@ public final class RedisClients {
                 .findFirst()
                 .orElseThrow(() -> ServiceFiles.notFound(
                         RedisClientProvider.class,
-                        "client must be one of the Redis client libraries on the"
-                                + " class path, "
+                        key + " must be one of the Redis client libraries on the class path, "
                                 + available.stream()
                                         .map(RedisClientProvider::name)
                                         .toList() + ", was '" + wanted.get() + "'"));

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.Credentials;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -34,8 +35,9 @@ public final class DriverLogin {
      *     drivers prefer a password in the URL, and would ignore the file
      */
     public static DriverLogin of(Settings settings, String keyStart, String url) {
-        boolean isTwice = settings.text(keyStart + "password-file").isPresent()
-                && PASSWORD_IN_URL.matcher(url).find();
+        boolean isTwice =
+                StoreSetting.PASSWORD_FILE.after(keyStart).find(settings).isPresent()
+                        && PASSWORD_IN_URL.matcher(url).find();
         return new DriverLogin(
                 new Properties(), Credentials.of(settings, keyStart, null, isTwice ? "in the URL" : null));
     }

@@ -3,6 +3,8 @@ package io.coordkit.zookeeper.internal;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.TlsKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -45,16 +47,14 @@ final class ZooKeeperTls {
      * a connection.
      */
     static ZKClientConfig config(ZooKeeperAddress address, Settings settings, String keyStart) {
-        Optional<String> ca = settings.text(keyStart + "ca");
-        Optional<String> keyStore = settings.text(keyStart + "keystore");
-        Optional<String> password = settings.text(keyStart + "keystore-password");
+        Optional<String> ca = StoreSetting.CA.after(keyStart).find(settings);
+        Optional<String> keyStore = StoreSetting.KEYSTORE.after(keyStart).find(settings);
+        Optional<String> password =
+                StoreSetting.KEYSTORE_PASSWORD.after(keyStart).find(settings);
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKConfig.JUTE_MAXBUFFER, LONGEST_ANSWER);
         if (!address.tls()) {
-            if (ca.isPresent() || keyStore.isPresent()) {
-                throw new ConfigurationException(address + ": " + keyStart + "ca and " + keyStart
-                        + "keystore are for TLS; make the URI begin with zks instead of zk");
-            }
+            TlsKeys.refuse(settings, keyStart, address.toString(), "make the URI begin with zks instead of zk");
             return config;
         }
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
@@ -72,8 +72,9 @@ final class ZooKeeperTls {
             names.createSSLContext(config);
         } catch (SSLContextException e) {
             throw new ConfigurationException(
-                    keyStart + "ca " + ca.map(file -> "'" + file + "' ").orElse("(not set) ") + "or " + keyStart
-                            + "keystore "
+                    settings.fullKey(keyStart) + "ca "
+                            + ca.map(file -> "'" + file + "' ").orElse("(not set) ") + "or "
+                            + settings.fullKey(keyStart) + "keystore "
                             + keyStore.map(file -> "'" + file + "' ").orElse("(not set) ") + "cannot be used: "
                             + root(e).getMessage(),
                     e);

@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.config.internal.LockSetting;
 import java.time.Duration;
 
 /**
@@ -10,7 +11,7 @@ import java.time.Duration;
  */
 record FixedLease(Duration atLeast, Duration atMost) {
     FixedLease {
-        LockArguments.requireTtl("atMost", atMost);
+        LockSetting.TTL.check("atMost", atMost);
         if (atLeast.isNegative() || atLeast.compareTo(atMost) > 0) {
             throw new IllegalArgumentException(
                     "atLeast must be between PT0S and atMost (" + atMost + "), was " + atLeast);

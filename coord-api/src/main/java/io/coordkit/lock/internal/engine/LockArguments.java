@@ -9,8 +9,6 @@ import java.time.Duration;
 /** Checks the names and TTLs of locks, and how long callers want to wait for them. */
 public final class LockArguments {
     private static final int MAX_BYTES = 1024;
-    private static final Duration MIN_TTL = Duration.ofMillis(100);
-    private static final Duration MAX_TTL = Duration.ofDays(1);
     static final Duration MAX_WAIT = Duration.ofDays(366);
 
     private LockArguments() {}
@@ -42,12 +40,5 @@ public final class LockArguments {
             throw new IllegalArgumentException("wait must be longer than zero and at most 366 days, was " + wait);
         }
         return wait;
-    }
-
-    public static void requireTtl(String name, Duration ttl) {
-        if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-            throw new IllegalArgumentException(
-                    name + " must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.coordkit.id.etcd;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.etcd.internal.EtcdAddress;
 import io.coordkit.etcd.internal.EtcdConnection;
 import io.coordkit.etcd.internal.EtcdFailures;
@@ -16,7 +17,6 @@ import java.time.InstantSource;
 /** Opens the stores for ids as their settings say, and tells a refused login from a missing answer. */
 final class EtcdIdOpener {
     private static final String WORKER = "worker-";
-    private static final int DEFAULT_STEP = 1000;
 
     private EtcdIdOpener() {}
 
@@ -49,8 +49,7 @@ final class EtcdIdOpener {
     }
 
     static EtcdRanges ranges(Client client, Settings settings, Runnable onClose) {
-        return EtcdRanges.over(
-                client, KeyPrefix.of(settings, ""), settings.integer("step").orElse(DEFAULT_STEP), onClose);
+        return EtcdRanges.over(client, KeyPrefix.of(settings, ""), SegmentSetting.STEP.get(settings), onClose);
     }
 
     private static void checkLogin(EtcdAddress address, BackendUnreachableException failure) {

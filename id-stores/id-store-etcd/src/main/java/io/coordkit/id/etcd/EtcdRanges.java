@@ -2,6 +2,7 @@ package io.coordkit.id.etcd;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException.Kind;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.IdUnavailableException;
@@ -35,7 +36,6 @@ import java.util.function.Supplier;
  * a late or repeated transaction is safe. At worst, a range stays unused. Thread-safe.
  */
 final class EtcdRanges implements RangeAllocator, CounterSource {
-    private static final int MAX_STEP = 1_000_000_000;
     private static final EtcdIdCalls CALLS = new EtcdIdCalls(Duration.ofSeconds(1), Duration.ofSeconds(10));
     private static final EtcdIdCalls PROBE = new EtcdIdCalls(Duration.ofSeconds(1), Duration.ofSeconds(5));
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
@@ -55,9 +55,7 @@ final class EtcdRanges implements RangeAllocator, CounterSource {
     }
 
     static EtcdRanges over(Client client, KeyPrefix prefix, int step, Runnable onClose) {
-        if (step < 1 || step > MAX_STEP) {
-            throw new IllegalArgumentException("step must be between 1 and " + MAX_STEP + ", was " + step);
-        }
+        SegmentSetting.STEP.check(step);
         return VersionConflict.explaining(() -> new EtcdRanges(client, prefix, step, onClose));
     }
 

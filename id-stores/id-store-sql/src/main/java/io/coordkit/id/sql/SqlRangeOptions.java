@@ -1,5 +1,8 @@
 package io.coordkit.id.sql;
 
+import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
+
 /**
  * How ranges of ids are stored in a database. Immutable.
  *
@@ -13,14 +16,13 @@ package io.coordkit.id.sql;
  */
 public record SqlRangeOptions(int step, boolean createTable, SqlRangeTable table) {
     /** Step 1000 and the table {@code id_generator}, which is created if necessary. */
-    public static final SqlRangeOptions DEFAULTS = new SqlRangeOptions(1000, true, SqlRangeTable.ID_GENERATOR);
-
-    private static final int MAX_STEP = 1_000_000_000;
+    public static final SqlRangeOptions DEFAULTS = new SqlRangeOptions(
+            SegmentSetting.STEP.byDefault(),
+            true,
+            SegmentSetting.TABLE_KIND.choice(Settings.NONE, SqlRangeTable.class));
 
     public SqlRangeOptions {
-        if (step < 1 || step > MAX_STEP) {
-            throw new IllegalArgumentException("step must be between 1 and " + MAX_STEP + ", was " + step);
-        }
+        SegmentSetting.STEP.check(step);
     }
 
     /** Returns these options with another {@code step}. */

@@ -1,10 +1,12 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.LockSetting;
+import io.coordkit.config.internal.SegmentSetting;
+import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.ctl.schema.SchemaPart;
 import io.coordkit.id.sql.SqlRangeTable;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.lock.LockOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,7 @@ record ConfiguredStore(String part, Use use, String uri, Settings settings, bool
             case RANGES -> List.of(rangeTable());
             case LOG -> SchemaPart.LOG.neededTables();
             case XA ->
-                settings.flag("one-phase").orElse(false)
+                TwoPhaseSetting.ONE_PHASE.get(settings)
                         ? List.of("coordkit_xa_resource", "coordkit_xa_outcome")
                         : List.of("coordkit_xa_resource");
             case PARTICIPANTS -> List.of(TableChecks.TCC_GUARD, TableChecks.SAGA_GUARD);
@@ -60,7 +62,7 @@ record ConfiguredStore(String part, Use use, String uri, Settings settings, bool
     }
 
     private String rangeTable() {
-        return switch (settings.choice("table", SqlRangeTable.class).orElse(SqlRangeTable.ID_GENERATOR)) {
+        return switch (SegmentSetting.TABLE_KIND.choice(settings, SqlRangeTable.class)) {
             case ID_GENERATOR -> "id_generator";
             case LEAF_ALLOC -> "leaf_alloc";
             case AUTO_INCREMENT -> "id_ticket_tag";
@@ -68,7 +70,7 @@ record ConfiguredStore(String part, Use use, String uri, Settings settings, bool
     }
 
     Duration ttl() {
-        return settings.duration("ttl").orElse(LockOptions.DEFAULTS.ttl());
+        return LockSetting.TTL.get(settings);
     }
 
     @Override

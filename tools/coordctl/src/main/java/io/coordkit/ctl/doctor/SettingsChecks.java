@@ -1,6 +1,9 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.ParticipantSetting;
+import io.coordkit.config.internal.SagaSetting;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.ctl.settings.ApplicationSettings;
 import java.time.Duration;
@@ -18,8 +21,6 @@ final class SettingsChecks {
     private static final int POOL_FOR_LOCKS = 3;
     private static final int POOL_FOR_SPARES = 7;
     private static final int HIKARI_POOL = 10;
-    private static final Duration LOG_RETENTION = Duration.ofDays(7);
-    private static final Duration GUARD_RETENTION = Duration.ofDays(8);
 
     private final ApplicationSettings application;
     private final Checklist list;
@@ -64,13 +65,8 @@ final class SettingsChecks {
         }
         if (part.equals("participants") && application.has("tcc")) {
             list.check("retention", "Participants remember longer than the log", () -> {
-                if (settings.duration("retention")
-                                .orElse(GUARD_RETENTION)
-                                .compareTo(application
-                                        .part("tcc")
-                                        .duration("retention")
-                                        .orElse(LOG_RETENTION))
-                        <= 0) {
+                Duration ofLog = TccSetting.RETENTION.get(application.part("tcc"));
+                if (ParticipantSetting.RETENTION.get(settings).compareTo(ofLog) <= 0) {
                     list.problem(
                             "Participants forget a transaction before the log does, so a repeated call could run twice",
                             "Set coordkit.participants.retention above coordkit.tcc.retention");
@@ -145,7 +141,7 @@ final class SettingsChecks {
                     .map(Integer::parseInt)
                     .findFirst()
                     .orElse(HIKARI_POOL);
-            if (size > 0 && settings.integer("threads").orElse(0) >= size) {
+            if (size > 0 && SagaSetting.THREADS.find(settings).orElse(0) >= size) {
                 list.warn(
                         "Local steps of sagas can take all " + size + " connections of the pool",
                         "Set " + settings.fullKey("threads") + " below the size of the pool");

@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.locked;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.lock.LockClient;
 import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
@@ -19,6 +20,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -33,7 +35,7 @@ import org.springframework.core.env.StandardEnvironment;
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton, EnvironmentAware {
     private static final long serialVersionUID = 1L;
-    private static final String ORDER = "coordkit.locked-order";
+    private static final String ORDER = SpringSetting.TABLE.key(SpringSetting.LOCKED_ORDER);
 
     private final transient Map<Method, LockedMethod> methods = new ConcurrentHashMap<>();
     private final transient Map<Class<?>, List<LockedMethod>> types = new ConcurrentHashMap<>();
@@ -104,7 +106,10 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         check(bean, beanName);
         Object result = super.postProcessAfterInitialization(bean, beanName);
         if (result instanceof Advised proxy && hasLocks(proxy)) {
-            LockAdviceOrder.move(proxy, Objects.requireNonNull(advisor), environment.getProperty(ORDER, Integer.class));
+            LockAdviceOrder.move(
+                    proxy,
+                    Objects.requireNonNull(advisor),
+                    Binder.get(environment).bind(ORDER, Integer.class).orElse(null));
         }
         return result;
     }
