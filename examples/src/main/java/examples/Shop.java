@@ -45,8 +45,6 @@ public class Shop {
                     .saga(shipment)
                     .destination("mail", Shop::sendMail)
                     .open()) {
-                kit.locks(); // opens them now, and not during the first order
-                kit.ids("order");
                 order(kit, shipment, "customer-1", 2);
                 kit.awaitIdle(Duration.ofMinutes(1)); // until confirms, the saga and the mail are done
                 order(kit, shipment, "customer-1", 2); // the wallet has only one credit left

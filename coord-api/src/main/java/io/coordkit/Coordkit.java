@@ -29,9 +29,8 @@ import javax.sql.DataSource;
  * <p>{@link #close} closes everything that the kit has opened. It never closes a data source, a client or an object that
  * was passed to the builder.
  *
- * <p>A kit from {@link #on} has every part, and opens an undeclared one when you first ask for it. That call needs a free
- * connection, and can throw what {@link CoordkitSetup#open} throws. The next call then tries again. So if your threads
- * hold connections while they use such a part, ask for it once right after the start. Thread-safe.
+ * <p>A kit from {@link #on} has every part, and opens an undeclared one when you first ask for it. That call can throw
+ * what {@link CoordkitSetup#open} throws. The next call then tries again. Thread-safe.
  */
 public final class Coordkit implements AutoCloseable, OpenParts {
     private final Assembly parts;

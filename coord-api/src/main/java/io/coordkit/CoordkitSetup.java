@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Locks, ids, the transaction log, guards, sagas, the outbox and inboxes all use the application's database, unless a
  * {@linkplain #set setting} names another store. A part for which you declare or set something opens at the start, and
- * continues its unfinished work. Any other part opens when you first ask the kit for it. Until then, it costs no table,
- * thread or connection.
+ * continues its unfinished work. Any other part opens when you first ask the kit for it. Until then, it costs no table or
+ * thread. The kit keeps up to two spare connections of the pool, so callers may hold all others at that moment.
  *
  * <p>A method throws a {@link ConfigurationException} if a name is declared twice. Not thread-safe, except for {@link
  * #kit}.

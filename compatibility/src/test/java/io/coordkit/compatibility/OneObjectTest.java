@@ -73,14 +73,16 @@ class OneObjectTest {
     }
 
     @Test
-    void unusedParts_costNoTableThreadOrConnection() throws Exception {
+    void unusedParts_costNoTable_andOnlyASpareConnection() throws Exception {
         try (Bookshop shop = new Bookshop(Database.H2)) {
             ThreadGroup ofKit = new ThreadGroup("of-kit");
             try (Coordkit kit = Bookshop.openIn(ofKit, Coordkit.on(shop.pool))) {
                 kit.awaitIdle(Duration.ZERO);
-                assertThat(ofKit.activeCount()).isZero();
-                assertThat(shop.pool.getHikariPoolMXBean().getActiveConnections())
-                        .isZero();
+                Patiently.await(
+                        "only the spare connection and its thread are left",
+                        PATIENCE,
+                        () -> ofKit.activeCount() == 1
+                                && shop.pool.getHikariPoolMXBean().getActiveConnections() == 1);
                 assertThat(shop.tablesOfCoordkit()).isEmpty();
 
                 kit.locks().mutex("first").acquire(PATIENCE).close();
@@ -88,7 +90,7 @@ class OneObjectTest {
                 assertThat(shop.tablesOfCoordkit()).isNotEmpty().allMatch(table -> table.startsWith("coordkit_lock"));
                 assertThat(ofKit.activeCount())
                         .as("threads belong to the opener")
-                        .isPositive();
+                        .isGreaterThan(1);
             }
         }
     }

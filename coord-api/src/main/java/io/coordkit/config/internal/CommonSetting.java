@@ -17,6 +17,11 @@ public final class CommonSetting {
             .help("The [prefix](../production/stores.md#sharing-a-store) of all of Coordkit's keys in Redis,"
                     + " etcd and ZooKeeper. Each part can set another one.");
 
+    public static final Setting<Integer> POOL_SIZE = TABLE.number("pool-size", 1)
+            .unset("read from the pool")
+            .help("The greatest number of connections of your [pool](../production/databases.md#connection-pools)."
+                    + " It applies only if Coordkit cannot read that number.");
+
     static final SettingTable IDS = new SettingTable("coordkit.ids.<tag>.");
     public static final Setting<String> ID_TYPE = IDS.text("type", "name")
             .unset("required")

@@ -34,9 +34,8 @@ public final class SagaSetting {
             .help("After how many failures in a row a saga [needs attention](../production/runbook.md#sagas)");
     public static final Setting<Integer> THREADS = TABLE.number("threads", 1, 1_000)
             .byDefault(8)
-            .unset(", or half of your pool if that is less")
-            .help("How many local steps this process runs at once, each with a connection. The default grows by"
-                    + " up to 3 while steps hang.");
+            .help("How many local steps this process runs at once, each with a connection. Unless you set it,"
+                    + " they share the [budget of the pool](../production/overload.md#the-budget-of-a-pool).");
     public static final Setting<Integer> PERMITS = TABLE.number("permits", 1, 1_000)
             .byDefault(16)
             .help("The maximum number of concurrent calls of this process to one participant, and of one outside"

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,7 @@ public final class Assembly {
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private volatile boolean opensNothing;
+    private volatile Runnable releaseSpares = () -> {};
 
     /** @param given parts that the application has opened, and closes */
     public Assembly(ServiceDescription service, Map<PartKey<?>, AutoCloseable> given) {
@@ -79,11 +82,23 @@ public final class Assembly {
             // Generators get ready in parallel, so all of them begin before the first wait.
             described.stream().filter(key -> key.type() == IdGenerator.class).forEach(this::open);
             described.forEach(key -> finishStart(open(key)));
+            keepSpares();
             started.complete(true);
             opened.values().forEach(Assembly::beginWork);
         } catch (Throwable e) {
             close();
             throw e;
+        }
+    }
+
+    /** After the described parts, which have the first choice on a small pool. */
+    private void keepSpares() {
+        DataSource pool = service.database;
+        if (pool != null) {
+            PartContext context = new PartContext(service, "", PartContext.Purpose.RUN);
+            ServiceLoader.load(PoolReserve.class)
+                    .findFirst()
+                    .ifPresent(reserve -> releaseSpares = reserve.keep(pool, context));
         }
     }
 
@@ -155,8 +170,9 @@ public final class Assembly {
     private void warnIfSlow(PartKey<?> key, Duration taken) {
         if (started.isDone() && taken.compareTo(SLOW_OPENING) > 0) {
             log.warn(
-                    "The first use of {} has waited {} s for that part to open, which needs a free connection. If"
-                            + " the waiting threads hold all connections, ask the kit for the part right after open()",
+                    "The first use of {} has waited {} s for that part to open. If the waiting threads hold all"
+                            + " connections, the pool is too small for a spare one, or its size is unknown. Enlarge"
+                            + " it, or set coordkit.pool-size",
                     key.name(),
                     taken.toSeconds());
         }
@@ -197,6 +213,7 @@ public final class Assembly {
         close(List.of(PartKey.TWO_PHASE, PartKey.TCC, PartKey.SAGAS, PartKey.OUTBOX));
         close(List.copyOf(slots.keySet()));
         prepared.values().forEach(unstarted -> PartProvider.closeAll(unstarted.opened()));
+        releaseSpares.run();
     }
 
     private void close(List<PartKey<?>> keys) {

@@ -1,6 +1,7 @@
 package io.coordkit.internal.assembly;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.internal.StoreUse;
@@ -51,6 +52,16 @@ public record PartContext(ServiceDescription service, String part, Purpose purpo
     /** Empty for a service without a name. */
     public Optional<String> serviceName() {
         return new PartSettings(service).serviceName();
+    }
+
+    /** An object that is the same for all parts of one kit or Spring application. They are all opened for one tenant. */
+    public Object kit() {
+        return service.stores;
+    }
+
+    /** The user's setting for pools whose size cannot be read; 0 if there is none. */
+    public int poolSize() {
+        return CommonSetting.POOL_SIZE.find(new PartSettings(service).all()).orElse(0);
     }
 
     public ApplicationFramework framework() {

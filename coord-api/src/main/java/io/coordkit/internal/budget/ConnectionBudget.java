@@ -151,15 +151,11 @@ public final class ConnectionBudget {
             return;
         }
         lastSample = now;
-        int holding = (int) running.stream()
-                .filter(each -> each.isHolding && !each.isBeyondLimit)
-                .count();
-        // In an exhausted pool, steps may still be waiting for their connections.
-        int inUse = load.inUse();
-        int unexplained = Math.max(0, inUse - load.kept() - (inUse < load.size() ? holding : 0));
+        // The places of steps are not subtracted, because a step may be on the spare connection, or between attempts.
+        int borrowed = Math.max(0, load.inUse() - load.kept());
         for (BudgetShare share : active) {
             share.sample(
-                    unexplained,
+                    borrowed,
                     running.stream()
                             .filter(each -> each.share == share && !each.isHolding && each.isStalled(now))
                             .count());

@@ -117,7 +117,7 @@ class StepSharesTest {
             repaired.complete(true);
             assertThat(repeat).succeedsWithin(SOON).asString().contains("no money");
         }
-        assertThat(hanging).hasValue(5);
+        assertThat(hanging).hasValue(6);
     }
 
     private static CompletableFuture<TryReply> act(GuardedSagaParticipant payments, String run, String step) {

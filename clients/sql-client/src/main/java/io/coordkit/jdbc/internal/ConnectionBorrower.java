@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.Threads;
-import io.coordkit.internal.budget.KitOnPool;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;
 import io.coordkit.internal.sql.StatementSetting;
@@ -40,7 +40,8 @@ final class ConnectionBorrower {
     private static final Logger log = LoggerFactory.getLogger(ConnectionBorrower.class);
 
     private final DataSource source;
-    private final KitOnPool kit;
+    private final Object kit;
+    private final int setSize;
     private final Threads threads = Threads.ofOpener();
     private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
     private final StatementWatchdog watchdog = new StatementWatchdog(threads);
@@ -52,16 +53,14 @@ final class ConnectionBorrower {
     /** True until the first connection shows that the pool has a higher isolation level. */
     private volatile boolean mayReadUncommitted = true;
 
-    ConnectionBorrower(DataSource source) {
-        this(source, new KitOnPool(0));
-    }
-
-    ConnectionBorrower(DataSource source, KitOnPool kit) {
+    ConnectionBorrower(DataSource source, PartContext context) {
         this.source = source;
-        this.kit = kit;
+        this.kit = context.kit();
+        this.setSize = context.poolSize();
     }
 
-    KitOnPool kit() {
+    /** See {@link PartContext#kit}. */
+    Object kit() {
         return kit;
     }
 
@@ -207,7 +206,7 @@ final class ConnectionBorrower {
         }
         if (dialect == null && !(source instanceof OwnSource)) {
             // On this thread, because a router unwraps to the pool of the thread's tenant.
-            account = KnownPool.of(source, kit.poolSize()).map(PoolAccount::of);
+            account = KnownPool.of(source, setSize).map(PoolAccount::of);
         }
         return borrowed;
     }

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.internal.sql.SqlFailureKind;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ final class KnownPool {
      * The names of a pool's class and methods.
      *
      * @param load returns the object with the methods {@code active} and {@code idle}; empty if the pool has them
+     * @param waiting returns the number of waiting borrowers; empty if the pool does not tell
      * @param schema returns the schema that the pool sets; empty if it cannot set one
      * @param closed returns true, or throws, once the pool is closed
      * @param noticesAborts whether all versions of the pool remove a connection that comes back closed
@@ -33,17 +35,20 @@ final class KnownPool {
             String load,
             String active,
             String idle,
+            String waiting,
             String schema,
             String closed,
             boolean noticesAborts) {}
 
+    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
     private static final List<Kind> KINDS = List.of(
             new Kind(
-                    "com.zaxxer.hikari.HikariDataSource",
+                    HIKARI,
                     "getMaximumPoolSize",
                     "getHikariPoolMXBean",
                     "getActiveConnections",
                     "getIdleConnections",
+                    "getThreadsAwaitingConnection",
                     "getSchema",
                     "isClosed",
                     true),
@@ -53,6 +58,7 @@ final class KnownPool {
                     "",
                     "getActive",
                     "getIdle",
+                    "getWaitCount",
                     "",
                     "createPool",
                     false),
@@ -62,11 +68,12 @@ final class KnownPool {
                     "",
                     "getNumActive",
                     "getNumIdle",
+                    "",
                     "getDefaultSchema",
                     "isClosed",
                     true));
 
-    private static final Kind OTHER = new Kind("", "", "", "", "", "", "", false);
+    private static final Kind OTHER = new Kind("", "", "", "", "", "", "", "", false);
 
     private final Kind kind;
     private final DriverTypes.Unwrapped pool;
@@ -80,7 +87,11 @@ final class KnownPool {
         this.size = getter(pool.type().getMethod(kind.size()), pool.target());
         Object load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
         this.active = getter(load.getClass().getMethod(kind.active()), load);
-        this.idle = getter(load.getClass().getMethod(kind.idle()), load);
+        IntSupplier returned = getter(load.getClass().getMethod(kind.idle()), load);
+        IntSupplier waiting =
+                kind.waiting().isEmpty() ? () -> 0 : getter(load.getClass().getMethod(kind.waiting()), load);
+        // A connection counts as idle on its way to a waiting borrower.
+        this.idle = () -> returned.getAsInt() - waiting.getAsInt();
     }
 
     private KnownPool(DataSource source, int setSize) {
@@ -89,6 +100,21 @@ final class KnownPool {
         this.size = () -> setSize;
         this.active = () -> 0;
         this.idle = () -> 0;
+    }
+
+    /** As {@link #of(DataSource, int)}, at any time. HikariCP shows its load only after it has lent a connection. */
+    static Optional<KnownPool> started(DataSource source, int setSize) {
+        try {
+            if (of(source).isEmpty() && DriverTypes.unwrap(source, HIKARI).isPresent()) {
+                ConnectionLoan.from(source).close();
+            }
+        } catch (SQLException | RuntimeException e) { // the first part that needs the database reports this
+            log.debug("The pool behind {} could not be started", source.getClass(), e);
+            if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
+                return Optional.empty();
+            }
+        }
+        return of(source, setSize);
     }
 
     /** As {@link #of(DataSource)}, with the user's setting for other pools; 0 if there is none. */

@@ -1,6 +1,5 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.budget.KitOnPool;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,7 +21,7 @@ final class SpareConnections {
 
     private static final class Entry {
         final DataSource source;
-        final KitOnPool kit;
+        final Object kit;
         final KnownPool pool;
         final SqlExecutor.Use use;
         final SpareKeeper keeper;
@@ -37,7 +36,7 @@ final class SpareConnections {
         }
 
         /** A wrapper may have prepared the connection for the tenant of one kit. */
-        boolean serves(DataSource otherSource, KitOnPool otherKit, SqlExecutor.Use otherUse) {
+        boolean serves(DataSource otherSource, Object otherKit, SqlExecutor.Use otherUse) {
             return use == otherUse
                     && use != SqlExecutor.Use.RENEWALS
                     && source == otherSource
@@ -74,11 +73,11 @@ final class SpareConnections {
     }
 
     /** Finds the spare connection for statements without joining it, so it may end at any time. */
-    static Optional<SpareKeeper> forStatements(DataSource source, KitOnPool kit) {
+    static Optional<SpareKeeper> forStatements(DataSource source, Object kit) {
         return find(source, kit, SqlExecutor.Use.STATEMENTS).map(entry -> entry.keeper);
     }
 
-    private static Optional<Entry> find(DataSource source, KitOnPool kit, SqlExecutor.Use use) {
+    private static Optional<Entry> find(DataSource source, Object kit, SqlExecutor.Use use) {
         return ALL.stream().filter(each -> each.serves(source, kit, use)).findFirst();
     }
 

@@ -48,7 +48,7 @@ public final class SqlClient {
     /** For a part that may belong to a described service. */
     public SqlClient(DataSource source, String database, PartContext context) {
         ModuleVersions.requireOneVersion();
-        this.connections = new ConnectionBorrower(source);
+        this.connections = new ConnectionBorrower(source, context);
         this.database = database;
         this.part = context.orNamed(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
         this.sameDatabase = new SameDatabase(sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE));

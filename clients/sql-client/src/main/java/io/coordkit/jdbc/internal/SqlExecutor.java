@@ -257,7 +257,7 @@ public final class SqlExecutor {
                 connections
                         .knownPool()
                         .map(pool -> "Coordkit may keep no more of a pool of " + pool.size())
-                        .orElse("the size of the pool is unknown"));
+                        .orElse("the size of the pool is unknown (coordkit.pool-size gives it)"));
         return Optional.empty();
     }
 

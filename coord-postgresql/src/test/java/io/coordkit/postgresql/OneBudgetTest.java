@@ -1,0 +1,227 @@
+package io.coordkit.postgresql;
+
+import static io.coordkit.postgresql.PooledShop.NOTE;
+import static io.coordkit.postgresql.PooledShop.PATIENCE;
+import static io.coordkit.postgresql.PooledShop.STOCK;
+import static io.coordkit.postgresql.PooledShop.TAKE;
+import static io.coordkit.postgresql.PooledShop.WALLET;
+import static io.coordkit.postgresql.PooledShop.execute;
+import static io.coordkit.postgresql.PooledShop.order;
+import static io.coordkit.postgresql.PooledShop.trying;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.internal.FairShares;
+import io.coordkit.internal.LogContext;
+import io.coordkit.lock.Hold;
+import io.coordkit.outbox.Destination;
+import io.coordkit.outbox.Message;
+import io.coordkit.outbox.internal.ServedDestinations;
+import io.coordkit.postgresql.PooledShop.Access;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.Codec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All parts on a pool take the connections for the application's code from one budget. */
+@Timeout(180)
+class OneBudgetTest {
+    private static final int REQUESTS = 50;
+    private static final Saga<String> PICK = saga("pick", connection -> execute(connection, TAKE));
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void endThreads() {
+        threads.shutdownNow();
+    }
+
+    private static Saga<String> saga(String name, PooledShop.Work work) {
+        return Saga.named(name, 1, Codec.text())
+                .then(SagaStep.<String>local("work", (step, input) -> work.run(step.connection())));
+    }
+
+    private static void start(Coordkit kit, Saga<String> saga, int count) {
+        for (int i = 0; i < count; i++) {
+            kit.sagas().start(saga, UUID.randomUUID().toString(), "book");
+        }
+    }
+
+    private static void send(Coordkit kit, String destination, int count) throws SQLException {
+        for (int i = 0; i < count; i++) {
+            kit.outbox().inTransaction(connection -> kit.outbox().send(connection, destination, null, new byte[0]));
+        }
+    }
+
+    private List<Future<String>> submit(int count, Callable<String> request) {
+        return IntStream.range(0, count).mapToObj(i -> threads.submit(request)).toList();
+    }
+
+    private static CoordkitSetup withParticipants(CoordkitSetup setup) {
+        return setup.name("shop")
+                .participant(STOCK, trying(connection -> execute(connection, TAKE)))
+                .participant(WALLET, trying(connection -> execute(connection, NOTE)));
+    }
+
+    /** Gives stalled calls the time to take further connections, and then uses the pool and another participant. */
+    private static void assertOthersWork(PooledShop shop, Coordkit kit, int waiting) throws Exception {
+        Patiently.await("calls wait for the row", PATIENCE, () -> shop.waitingForRow() >= waiting);
+        Thread.sleep(FairShares.STALL.plusMillis(300).toMillis());
+        shop.onPool(NOTE);
+        order(kit, WALLET);
+        assertThat(shop.notes()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WRAPPED", "HIDDEN"})
+    void participantAndSagaWaitForOneRow_otherWorkContinues(Access access) throws Exception {
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = withParticipants(Coordkit.on(shop.source(access)))
+                        .set(
+                                "coordkit.pool-size",
+                                access == Access.HIDDEN ? "10" : "99") // a size that can be read wins
+                        .saga(PICK)
+                        .open();
+                Connection job = shop.lockStock()) {
+            List<Future<String>> orders = submit(8, () -> order(kit, STOCK));
+            start(kit, PICK, 8);
+
+            assertOthersWork(shop, kit, 6);
+            assertThat(shop.waitingForRow()).isEqualTo(6);
+
+            job.rollback();
+            assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(PATIENCE));
+        }
+    }
+
+    @Test
+    void fiftyRequestsUseAllParts_whileARowIsLocked_andTheApplicationGetsConnections() throws Exception {
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = withParticipants(Coordkit.on(shop.pool))
+                        .saga(PICK)
+                        .destination("returns", message -> shop.onPool(TAKE))
+                        .open();
+                Connection job = shop.lockStock()) {
+            CountDownLatch ordering = new CountDownLatch(REQUESTS);
+            List<Future<String>> requests = submit(REQUESTS, () -> {
+                try (Hold hold =
+                        kit.locks().mutex("cart:" + kit.ids("cart").next()).acquire(PATIENCE)) {
+                    start(kit, PICK, 1);
+                    send(kit, "returns", 1);
+                    hold.check();
+                    ordering.countDown();
+                    return order(kit, STOCK);
+                }
+            });
+            assertThat(ordering.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+            assertOthersWork(shop, kit, 5);
+
+            job.rollback();
+            assertThat(requests).allSatisfy(request -> assertThat(request).succeedsWithin(PATIENCE));
+            kit.awaitIdle(PATIENCE);
+            assertThat(shop.number("SELECT n FROM stock")).isEqualTo(-3 * REQUESTS);
+        }
+    }
+
+    /** Other orders fill the participant's threads, and wait for the places that the steps have. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void stepsThatRunTransactionsWithLocalTries_needNoSecondPlace(int poolSize) throws Exception {
+        try (PooledShop shop = new PooledShop(poolSize)) {
+            CoordkitSetup setup = withParticipants(Coordkit.on(shop.pool));
+            Saga<String> pay = saga("pay", connection -> order(setup.kit(), WALLET));
+            Saga<String> refund = saga("refund", connection -> order(setup.kit(), WALLET));
+            try (Coordkit kit = setup.saga(pay).saga(refund).open()) {
+                List<Future<String>> orders = submit(10, () -> {
+                    start(kit, pay, 1);
+                    start(kit, poolSize > 2 ? refund : pay, 1);
+                    return order(kit, WALLET);
+                });
+
+                assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(PATIENCE));
+                kit.awaitIdle(PATIENCE);
+                assertThat(shop.notes()).isEqualTo(30);
+            }
+        }
+    }
+
+    @Test
+    void aNumberOfThreadsThatIsSet_stands() throws Exception {
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .set("coordkit.sagas.threads", "8")
+                        .saga(PICK)
+                        .open();
+                Connection job = shop.lockStock()) {
+            start(kit, PICK, 8);
+
+            Patiently.await("the step has its whole share", PATIENCE, () -> shop.waitingForRow() == 7);
+            job.rollback();
+        }
+    }
+
+    @Test
+    void deliveriesThatHangOutside_leaveTheirPlacesToSteps() throws Exception {
+        CountDownLatch calls = new CountDownLatch(8);
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .saga(PICK)
+                        .destination("mail", message -> {
+                            calls.countDown();
+                            answer.get();
+                        })
+                        .open();
+                Connection job = shop.lockStock()) {
+            send(kit, "mail", 8);
+            assertThat(calls.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            start(kit, PICK, 8);
+
+            Patiently.await("the step has its whole share", PATIENCE.dividedBy(2), () -> shop.waitingForRow() == 5);
+            answer.complete(true);
+            job.rollback();
+        }
+    }
+
+    @Test
+    void messagesFromAnotherService_takeAPlaceForTheirInbox() throws Exception {
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = withParticipants(Coordkit.on(shop.pool)).open();
+                Connection job = shop.lockStock()) {
+            Destination returns =
+                    message -> kit.inbox("returns").once(message.id(), connection -> execute(connection, TAKE));
+            ServedDestinations server = new ServedDestinations(Map.of("returns", returns));
+            List<CompletableFuture<Message>> deliveries = IntStream.range(0, 20)
+                    .mapToObj(i -> Message.of("message-" + i, "returns", null, new byte[0]))
+                    .map(message -> server.deliver(message, LogContext.here(message.id()))
+                            .toCompletableFuture())
+                    .toList();
+
+            assertOthersWork(shop, kit, 5);
+
+            job.rollback();
+            assertThat(deliveries).allSatisfy(delivery -> assertThat(delivery).succeedsWithin(PATIENCE));
+        }
+    }
+}
