@@ -5,18 +5,16 @@ import io.coordkit.observe.CoordObserver;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** The bridge to a provider from outside Coordkit. It knows only the public interface, which opens in one step. */
-@FunctionalInterface
-interface OneStepProvider extends PartProvider<AutoCloseable> {
-    AutoCloseable open(Settings settings, CoordObserver observer);
-
+record OneStepProvider(BiFunction<Settings, CoordObserver, AutoCloseable> open) implements PartProvider<AutoCloseable> {
     @Override
-    default Supplier<AutoCloseable> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
+    public Supplier<AutoCloseable> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
         Settings asText = withDeclaredPeers(settings);
         return () -> {
-            AutoCloseable part = open(asText, observer);
+            AutoCloseable part = open.apply(asText, observer);
             opened.push(() -> PartOpener.close(part));
             asText.refuseUnread();
             return part;

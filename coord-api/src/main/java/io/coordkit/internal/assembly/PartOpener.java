@@ -29,6 +29,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -162,7 +163,7 @@ public record PartOpener(PartSettings settings) {
                         generatorProvider(key.tag(), settings.of(key.name()).requireText("type"));
                 yield found instanceof PartProvider.OfIds ours
                         ? ours.forTag(key.tag())
-                        : (OneStepProvider) (own, observer) -> found.begin(key.tag(), own, observer);
+                        : new OneStepProvider((own, observer) -> found.begin(key.tag(), own, observer));
             }
         };
     }
@@ -175,12 +176,15 @@ public record PartOpener(PartSettings settings) {
     }
 
     private static <P> PartProvider<?> provider(
-            Class<P> type, String what, String module, Function<P, OneStepProvider> bridge) {
+            Class<P> type,
+            String what,
+            String module,
+            Function<P, BiFunction<Settings, CoordObserver, AutoCloseable>> open) {
         P found = ServiceLoader.load(type)
                 .findFirst()
                 .orElseThrow(() -> ServiceFiles.notFound(
                         type, "No " + what + " module is on the class path; " + ModuleVersions.add(module)));
-        return found instanceof PartProvider<?> ours ? ours : bridge.apply(found);
+        return found instanceof PartProvider<?> ours ? ours : new OneStepProvider(open.apply(found));
     }
 
     private static IdGeneratorProvider generatorProvider(String tag, String type) {

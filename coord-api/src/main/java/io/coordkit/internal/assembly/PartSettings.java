@@ -190,7 +190,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
         return new Settings(ServiceDescription.PREFIX, service.values).withClients(service.clients);
     }
 
-    /** @param key lacks {@code coordkit.} */
+    /** Refuses the setting for something that the code declares. The key lacks {@code coordkit.}. */
     public void refuseIfSet(String key) {
         if (service.values.containsKey(key)) {
             throw new ConfigurationException(
