@@ -62,6 +62,9 @@ public sealed interface Outcome<T> {
      *
      * <p>A run that uses {@link TccTransaction#call} can also have this outcome if an earlier run has committed the gid.
      * This happens if it fails, or calls a branch that the commit lacks. This run then has no value to return.
+     *
+     * <p>Any run has this outcome if other work has committed the gid: a transaction of another kind, or one that shares
+     * no participant with this run although both have branches. {@link TxnService#outcome} then describes that work.
      */
     record Unknown<T>(String gid, Throwable cause) implements Outcome<T> {}
 }

@@ -126,7 +126,8 @@ public record BranchIdentity(
         String why = switch (difference) {
             case LOG ->
                 "comes from log " + withoutRequest(call).log() + ", but log " + log()
-                        + " has used this gid before. Give the transactions of different logs different gids";
+                        + " has used this gid before. Equal gids collide in one guard table, even at different"
+                        + " participants. Give the transactions of different logs different gids";
             case PARTICIPANT ->
                 "is about a branch of another participant, " + participant()
                         + ". An earlier run of this gid has called that one, or the participant was renamed";

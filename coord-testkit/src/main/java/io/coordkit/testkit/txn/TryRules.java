@@ -165,6 +165,21 @@ abstract class TryRules extends CoordinatorFixture {
     }
 
     @Test
+    final void T50_otherWorkUnderACommittedGid_isCancelled_andNotReportedAsCommitted() throws Exception {
+        TxnLog log = log();
+        Tcc tcc = coordinator(log);
+        tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist("one", PAYLOAD));
+        awaitState(log, TxnState.COMMITTED);
+
+        Outcome<String> other = tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist("two", PAYLOAD));
+
+        assertThat(other).isInstanceOf(Outcome.Unknown.class);
+        await("the other work is cancelled", () -> two.effects(gid, CANCEL) == 1);
+        assertEffects(one, 1, 1, 0);
+        assertEffects(two, 1, 0, 1);
+    }
+
+    @Test
     final void T50_anAbortedGidThatRunsAgain_isCancelledAgain() throws Exception {
         TxnLog log = log();
         refuseAfterOneWasTried();

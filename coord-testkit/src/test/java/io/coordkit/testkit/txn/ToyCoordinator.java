@@ -314,10 +314,21 @@ final class ToyCoordinator implements Tcc {
             throw new InterruptedException(gid);
         }
         if (standing.state().isCommit()) {
+            if (isOtherWork(standing, transaction) && fault != CoordinatorFault.T50_REPORTS_THE_COMMIT_OF_OTHER_WORK) {
+                return new Outcome.Unknown<>(gid, new TxnException("other work has committed " + gid, null));
+            }
             committed.incrementAndGet();
             return new Outcome.Committed<>(gid, fault == T41_FORGETS_THE_VALUE ? forgotten() : value);
         }
         return new Outcome.Aborted<>(gid, standing.reason());
+    }
+
+    private static boolean isOtherWork(TxnRecord standing, TxnRecord run) {
+        List<String> names =
+                standing.branches().stream().map(TxnBranch::participant).toList();
+        return !names.isEmpty()
+                && !run.branches().isEmpty()
+                && run.branches().stream().map(TxnBranch::participant).noneMatch(names::contains);
     }
 
     private void end(TxnRecord standing, Instant deadline, List<TxnBranch> tried) {
@@ -351,7 +362,7 @@ final class ToyCoordinator implements Tcc {
         if (careless || !standing.state().isCommit()) {
             return decided.equals(branch);
         }
-        return decided.id().equals(branch.id());
+        return decided.id().equals(branch.id()) && decided.participant().equals(branch.participant());
     }
 
     @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"})

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.XAException;
 import org.slf4j.Logger;
@@ -94,7 +95,24 @@ final class OnePhaseCommit {
         }
         TxnStatus here = abort(database, gid, reason);
         // An abort here only means that this database has not committed alone. The log may contain a decision.
-        return here.state().isCommit() ? here : coordinator.outcome(gid).orElse(here);
+        if (here.state().isCommit()) {
+            return here;
+        }
+        TxnStatus logged = coordinator.outcome(gid).orElse(here);
+        boolean stands = !logged.state().isCommit() || coordinator.hasCommitOf(gid, Set.of(database.name()));
+        return stands ? logged : here;
+    }
+
+    /**
+     * Whether one of these databases has committed the transaction alone.
+     *
+     * @throws TxnException if one of them does not answer
+     */
+    boolean isCommittedIn(Set<String> names, String gid) {
+        return databases.stream()
+                .filter(database -> names.contains(database.name()))
+                .flatMap(database -> stored(database, gid).stream())
+                .anyMatch(status -> status.state().isCommit());
     }
 
     /**

@@ -12,6 +12,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.Start;
 import io.coordkit.txn.coordinator.Terms;
+import io.coordkit.txn.core.internal.OtherWork;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -123,7 +125,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             } catch (RuntimeException failure) {
                 tx.rollback();
                 end.cancel();
-                return earlierOutcome(timeLeft.get(), failure);
+                return earlierOutcome(tx, timeLeft.get(), failure);
             }
             Optional<XaTransaction.OnlyBranch> only = committing == null ? Optional.empty() : tx.onlyBranch();
             if (committing != null
@@ -141,7 +143,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             }
             if (onePhase != null && tx.hasOnePhaseOutcome(onePhase)) {
                 tx.rollback(); // otherwise the next line could wait for this transaction's own locks
-                return Coordinator.answer(onePhase.resolve(gid, "resolved by another run of it", coordinator), value);
+                return repeated(tx, onePhase.resolve(gid, "resolved by another run of it", coordinator), value);
             }
             coordinator.requireReady(); // the log may have become unavailable while the body ran
             List<TxnBranch> branches = tx.end();
@@ -162,10 +164,26 @@ final class TwoPhaseRun implements TwoPhaseCall {
 
     /** Returns the outcome of an earlier run with this gid. If none is known, throws the failure of this run's body. */
     @SuppressWarnings("NullAway") // the body has returned no value, see Outcome.Committed
-    private <T> Outcome<T> earlierOutcome(Duration left, RuntimeException failure) {
+    private <T> Outcome<T> earlierOutcome(XaTransaction tx, Duration left, RuntimeException failure) {
         TxnStatus earlier = earlierRuns.find(gid, left).orElseThrow(() -> failure);
         log.info("Transaction {}: its body has failed, but an earlier run has decided it", gid, failure);
-        return Coordinator.answer(earlier, null);
+        return repeated(tx, earlier, null);
+    }
+
+    /** Returns an earlier decision as the outcome of this run, unless it is the commit of other work. */
+    private <T> Outcome<T> repeated(XaTransaction tx, TxnStatus earlier, T value) {
+        Set<String> writers = tx.writers();
+        try {
+            boolean applies = !earlier.state().isCommit()
+                    || (onePhase != null && onePhase.isCommittedIn(writers, gid))
+                    || coordinator.hasCommitOf(gid, writers)
+                    || writers.isEmpty();
+            return applies
+                    ? Coordinator.answer(earlier, value)
+                    : new Outcome.Unknown<>(gid, OtherWork.committed(gid, "in another database than " + writers));
+        } catch (TxnException e) {
+            return new Outcome.Unknown<>(gid, e);
+        }
     }
 
     private <T> T join(TwoPhaseBody<T> body, XaTransaction outer) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.transaction.xa.XAException;
 import org.jdbi.v3.core.Jdbi;
 import org.slf4j.Logger;
@@ -237,6 +238,16 @@ public final class XaTransaction implements TwoPhaseTransaction {
     boolean hasOnePhaseOutcome(OnePhaseCommit onePhase) {
         return begun.entrySet().stream()
                 .anyMatch(each -> onePhase.hasOutcome(database(each.getKey()), each.getValue()));
+    }
+
+    /** The databases and remote participants that have a branch, without the databases that were declared read-only. */
+    Set<String> writers() {
+        synchronized (begun) {
+            return branches.branches().stream()
+                    .map(TxnBranch::participant)
+                    .filter(name -> find(name).filter(XaBranch::isReadOnly).isEmpty())
+                    .collect(Collectors.toSet());
+        }
     }
 
     /** The only branch of a transaction. */

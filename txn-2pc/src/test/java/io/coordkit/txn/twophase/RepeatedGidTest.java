@@ -9,10 +9,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnService;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnProposal;
+import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,5 +73,55 @@ class RepeatedGidTest {
 
         assertThat(first).isInstanceOf(Outcome.Committed.class).isEqualTo(coordinator.runOnce("one", PATIENCE, never));
         assertThat(shop.items()).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGidThatTccHasCommitted_isNotReportedAsCommitted(boolean onePhase) throws Exception {
+        TwoPhase coordinator = shop.coordinator(shop.source(), onePhase);
+        Instant deadline = shop.log().now().plus(PATIENCE);
+        shop.log()
+                .decide(
+                        new TxnProposal("one", Decision.COMMIT, deadline, "gone/1", List.of()),
+                        TxnFacts.NONE.ofKind("tcc"));
+        shop.log().finish(List.of("one"));
+
+        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
+        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"), insert("a"))), "'tcc'");
+        assertOtherWork(coordinator.begin("one").run(tx -> "only own writes", (connection, value) -> {}), "'tcc'");
+        coordinator.resolve("one"); // with one phase, the database now has an outcome too
+        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
+
+        assertThat(shop.items()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGidThatOtherParticipantsHaveCommitted_isNotReportedAsCommitted(boolean onePhase) throws Exception {
+        BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
+        TwoPhase coordinator = shop.open(shop.builder(XaDatabase.of("shop", shop.source()), onePhase)
+                .participant("sale", willing)
+                .participant("refund", willing));
+        run(coordinator, "one", tx -> tx.enlist("sale", new byte[0])).orElseThrow();
+        run(coordinator, "two", tx -> write(tx, insert("a"))).orElseThrow();
+
+        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("b"))), "[sale] instead of [shop]");
+        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "[sale] instead of [shop]");
+        assertOtherWork(coordinator.begin("one").threePhase().run(tx -> tx.enlist("refund", new byte[0])), "[refund]");
+        assertOtherWork(
+                run(coordinator, "two", tx -> {
+                    tx.enlist("refund", new byte[0]);
+                    throw new SQLException("failed");
+                }),
+                "[refund]");
+
+        assertThat(shop.items()).containsExactly("a");
+    }
+
+    private static void assertOtherWork(Outcome<?> outcome, String difference) {
+        assertThatThrownBy(outcome::orElseThrow)
+                .isInstanceOf(OutcomeUnknownException.class)
+                .cause()
+                .hasMessageContainingAll(difference, "a gid of its own");
     }
 }

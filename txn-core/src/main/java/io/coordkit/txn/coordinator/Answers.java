@@ -34,7 +34,9 @@ public final class Answers {
             case BUSINESS -> refused.reason();
             case LATE_TRY -> "the transaction had been cancelled there before";
             case WRONG_STATE, HEURISTIC -> "the transaction had ended there before";
-            case PAYLOAD_MISMATCH -> "the same gid was used there before with another payload, participant or log";
+            case PAYLOAD_MISMATCH ->
+                "the same gid was used there before with another payload, participant or log."
+                        + " Equal gids collide in one guard table, even at different participants";
             case UNSUPPORTED ->
                 refused.reason().startsWith(GuardedCalls.FORBIDDEN)
                         ? refused.reason()

@@ -1,5 +1,7 @@
 package io.coordkit.txn.coordinator;
 
+import static org.assertj.core.api.Assertions.entry;
+
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCause;
@@ -18,6 +20,7 @@ import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -139,6 +142,19 @@ public final class Coordinator implements AutoCloseable {
         runtime.observer().on(new CoordEvent.TxnDecided(gid, committed, decided.reason(), since));
         runtime.observer().on(new CoordEvent.TxnFinished(gid, committed, since));
         return answer(decided, value);
+    }
+
+    /**
+     * Whether the log has a commit that a run with these participants repeats.
+     *
+     * @throws io.coordkit.txn.TxnException if other work has committed the gid, or the log does not answer
+     */
+    public boolean hasCommitOf(String gid, Set<String> participants) {
+        Optional<TxnRecord> commit = runtime.threads()
+                .askLog(() -> runtime.log().find(gid))
+                .filter(entry -> entry.state().isCommit());
+        commit.ifPresent(entry -> RepeatedGids.requireSameWork(runtime, entry, participants));
+        return commit.isPresent();
     }
 
     /** Returns the outcome of a transaction that was already decided when the caller ran it again. */

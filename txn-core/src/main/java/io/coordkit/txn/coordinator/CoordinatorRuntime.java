@@ -5,7 +5,6 @@ import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.Membership;
 import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +28,7 @@ import java.util.function.DoubleSupplier;
  */
 @SuppressWarnings("deprecation")
 record CoordinatorRuntime(
-        TxnLog log,
+        LogOfKind log,
         String home,
         String identity,
         Set<String> replaced,

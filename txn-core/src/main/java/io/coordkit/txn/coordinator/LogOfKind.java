@@ -68,7 +68,7 @@ class LogOfKind implements TxnLog, LogAccess.Source {
      * @param kind the kind of the coordinator that uses the log; empty if it has none
      * @param participants the names of the participants that the coordinator knows
      */
-    static TxnLog of(TxnLog log, String kind, Set<String> participants) {
+    static LogOfKind of(TxnLog log, String kind, Set<String> participants) {
         return log instanceof TransactionalLog transactional
                 ? new Transactional(transactional, kind, participants)
                 : new LogOfKind(log, kind, participants);
@@ -76,6 +76,11 @@ class LogOfKind implements TxnLog, LogAccess.Source {
 
     TxnFacts withKind(TxnFacts facts) {
         return facts.kind().isEmpty() ? facts.ofKind(kind) : facts;
+    }
+
+    /** Returns the stored kind of a transaction if it differs from this one. */
+    Optional<String> otherKind(String gid) {
+        return log.facts(gid).map(TxnFacts::kind).filter(its -> !its.isEmpty() && !its.equals(kind));
     }
 
     private boolean canCarryOut(TxnRecord withoutKind) {
@@ -126,9 +131,9 @@ class LogOfKind implements TxnLog, LogAccess.Source {
     /** @throws IllegalStateException if the transaction is of another kind */
     @Override
     public Optional<TxnRecord> retry(String gid, String coordinator) {
-        String its = log.facts(gid).map(TxnFacts::kind).orElse("");
-        if (!its.isEmpty() && !its.equals(kind)) {
-            throw new IllegalStateException("Transaction '" + gid + "' is of kind '" + its
+        Optional<String> its = otherKind(gid);
+        if (its.isPresent()) {
+            throw new IllegalStateException("Transaction '" + gid + "' is of kind '" + its.get()
                     + "', which this coordinator cannot carry out: retry it at a coordinator of that kind, or run: "
                     + TxnCommands.retry(gid));
         }

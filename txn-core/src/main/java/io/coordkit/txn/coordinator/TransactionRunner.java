@@ -183,6 +183,13 @@ final class TransactionRunner {
         if (!entry.state().isCommit()) {
             return new Outcome.Aborted<>(gid, entry.reason());
         }
+        if (!isWritten(proposal, entry) || !entry.branches().equals(proposal.branches())) {
+            try {
+                RepeatedGids.requireSameWork(runtime, entry, RepeatedGids.participants(proposal.branches()));
+            } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
+                return new Outcome.Unknown<>(gid, e);
+            }
+        }
         return called.isEmpty() || hasAll(entry, called)
                 ? new Outcome.Committed<>(gid, value)
                 : new Outcome.Unknown<>(

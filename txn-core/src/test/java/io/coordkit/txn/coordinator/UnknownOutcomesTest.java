@@ -28,7 +28,7 @@ class UnknownOutcomesTest {
     /** A coordinator without participants, whose lease lasts a minute. */
     static CoordinatorRuntime runtime(TxnLog log, CoordinatorThreads threads) {
         return new CoordinatorRuntime(
-                log,
+                LogOfKind.of(log, "", Set.of()),
                 "default",
                 "",
                 Set.of(),

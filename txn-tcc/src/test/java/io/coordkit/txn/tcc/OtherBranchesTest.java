@@ -125,6 +125,22 @@ class OtherBranchesTest {
                 .contains("Refused", "renamed");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void equalGidOfAnotherLog_collidesAtAnotherParticipant_andBothSidesSaySo(Kind kind) throws Exception {
+        String cause = "collide in one guard table, even at different participants";
+        assertThat(send(open(kind, "neighbour"), "renamed", "neighbour", TRY)).isEqualTo(DONE);
+        BranchEndpoint own = open(kind, "own");
+        Queue<BranchReply> replies = new ConcurrentLinkedQueue<>();
+        Tcc tcc = coordinator(call -> own.call(call).whenComplete((reply, failure) -> replies.add(reply)));
+
+        Outcome<String> told = tcc.begin("order").timeout(PATIENCE).run(tx -> tx.enlist(TYPE, "book"));
+
+        assertThat(told).isInstanceOf(Outcome.Aborted.class).asString().contains(cause);
+        assertThat(replies.element().toString()).contains(cause, "log 'renamed'", "different gids");
+        assertThat(effects).containsExactly("try");
+    }
+
     @Test
     void refusalOnAnotherThread_isAnAbort() throws Exception {
         Tcc tcc = coordinator(call -> CompletableFuture.completedStage(

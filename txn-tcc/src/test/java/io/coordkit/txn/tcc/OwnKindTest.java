@@ -1,9 +1,13 @@
 package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
+import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
@@ -54,5 +58,26 @@ class OwnKindTest {
         assertThat(log.find("prepared").orElseThrow().epoch()).isEqualTo(1);
         assertThat(log.status("prepared").orElseThrow().needsAttention()).isFalse();
         assertThat(log.facts("new").orElseThrow().kind()).isEqualTo("tcc");
+    }
+
+    @Test
+    void aGidThatAnotherKindHasCommitted_isNotReportedAsCommitted() throws Exception {
+        TxnLog log = SqlTxnLog.using(database);
+        leave(log, "invoice", "stock", "two-phase");
+        leave(log, "of-the-first-release", "stock", "");
+        TccBody<String> reserve = tx -> tx.enlist("stock", new byte[1]);
+
+        try (Tcc tcc = TccCoordinator.builder()
+                .log(log)
+                .participant("stock", call -> CompletableFuture.completedFuture(new BranchReply.Done()))
+                .open()) {
+            assertThat(List.of(
+                            tcc.begin("invoice").run(reserve),
+                            tcc.begin("invoice").run(tx -> "only own writes", (connection, value) -> {})))
+                    .allSatisfy(outcome -> assertThatThrownBy(outcome::orElseThrow)
+                            .isInstanceOf(OutcomeUnknownException.class)
+                            .hasStackTraceContaining("of the kind 'two-phase'"));
+            assertThat(tcc.begin("of-the-first-release").run(reserve)).isInstanceOf(Outcome.Committed.class);
+        }
     }
 }
