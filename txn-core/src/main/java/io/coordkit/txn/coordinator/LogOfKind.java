@@ -4,6 +4,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.PlainLogAccess;
+import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.CoordinatorLease;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,7 +127,12 @@ class LogOfKind implements TxnLog, LogAccess.Source {
 
     @Override
     public List<TxnRecord> claim(String coordinator, int limit) {
-        return log.claim(coordinator, kind, this::canCarryOut, limit);
+        return claim(coordinator, any -> true, limit);
+    }
+
+    /** Claims only the wanted transactions. A log of the application also claims all others of this kind. */
+    List<TxnRecord> claim(String coordinator, Predicate<TxnRecord> wanted, int limit) {
+        return log.claim(coordinator, kind, new TakeoverClaim.Choice(this::canCarryOut, wanted), limit);
     }
 
     /** @throws IllegalStateException if the transaction is of another kind */

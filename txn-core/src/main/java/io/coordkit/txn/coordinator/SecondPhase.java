@@ -93,10 +93,14 @@ final class SecondPhase {
     }
 
     void start() {
+        startAt(1);
+    }
+
+    void startAt(int firstAttempt) {
         if (transaction.branches().isEmpty()) {
             acknowledged.run();
         }
-        transaction.branches().forEach(branch -> attempt(branch, 1));
+        transaction.branches().forEach(branch -> attempt(branch, firstAttempt));
     }
 
     /** Makes no more calls to participants. */

@@ -6,6 +6,7 @@ import io.coordkit.internal.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.TxnRecord;
 import io.coordkit.txn.spi.UnreadableEntryException;
@@ -34,6 +35,7 @@ final class TransactionRecovery {
     private final CoordinatorRuntime runtime;
     private final SecondPhases phases;
     private final PurgeRateLimit pace;
+    private final LeftTransactions left;
 
     /**
      * The time until which a claim without an answer may still take effect, as a time of
@@ -47,6 +49,7 @@ final class TransactionRecovery {
     TransactionRecovery(CoordinatorRuntime runtime, SecondPhases phases) {
         this.runtime = runtime;
         this.phases = phases;
+        this.left = new LeftTransactions(runtime);
         this.pace = new PurgeRateLimit(runtime::nanoTime);
         this.lateClaimsUntil = runtime.nanoTime();
     }
@@ -63,14 +66,15 @@ final class TransactionRecovery {
         boolean first = atStart;
         List<TxnRecord> claimed;
         do {
-            claimed = claiming(() ->
-                    ask.apply(() -> runtime.log().claim(runtime.membership().coordinator(), CLAIMED_AT_ONCE)));
+            claimed = claiming(() -> ask.apply(
+                    () -> runtime.log().claim(runtime.membership().coordinator(), left::isWanted, CLAIMED_AT_ONCE)));
             if (first || !claimed.isEmpty()) {
                 report(claimed);
             }
             first = false;
             claimed.forEach(phases::resume);
         } while (!claimed.isEmpty()); // a short list may mean that another coordinator has claimed the others
+        left.searchEnded();
     }
 
     private void report(List<TxnRecord> claimed) {
@@ -117,6 +121,9 @@ final class TransactionRecovery {
      * @return false if the transaction needs no attention
      */
     boolean retry(String gid) {
+        if (readable(gid).filter(left::lacksParticipantOf).isPresent()) {
+            return runtime.log().retry(gid, LogAccess.NOBODY).isPresent(); // another coordinator claims it
+        }
         Optional<TxnRecord> claimed =
                 claiming(() -> runtime.log().retry(gid, runtime.membership().coordinator()));
         claimed.ifPresent(phases::resume);

@@ -32,6 +32,22 @@ public record TakeoverClaim(String coordinator, @Nullable String kind, Predicate
         if (kind == null) {
             return true;
         }
-        return itsKind.isEmpty() ? withoutKind.test(transaction) : itsKind.equals(kind);
+        if (itsKind.isEmpty()) {
+            return withoutKind.test(transaction);
+        }
+        return itsKind.equals(kind)
+                && (!(withoutKind instanceof Choice choice) || choice.wanted().test(transaction));
+    }
+
+    /**
+     * The predicate for transactions without a kind, with a further condition for all transactions. The released
+     * interface of logs has no parameter for that condition.
+     */
+    public record Choice(Predicate<TxnRecord> withoutKind, Predicate<TxnRecord> wanted)
+            implements Predicate<TxnRecord> {
+        @Override
+        public boolean test(TxnRecord transaction) {
+            return withoutKind.test(transaction) && wanted.test(transaction);
+        }
     }
 }

@@ -15,8 +15,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,9 +106,11 @@ public final class LeaseTable {
      * An unfinished transaction whose coordinator has no lease any more.
      *
      * @param epoch changes with each claim
-     * @param hasKind whether the log knows the kind of the transaction, such as {@code tcc}
+     * @param kind such as {@code tcc}; empty if the log does not know it
+     * @param transaction null if it is large or unreadable
      */
-    public record Abandoned(String gid, long epoch, boolean hasKind) {}
+    public record Abandoned(
+            String gid, long epoch, String kind, @Nullable TxnRecord transaction) {}
 
     /**
      * Returns abandoned transactions of the claim's kind and those without a kind. They come in the order of the
@@ -119,8 +123,12 @@ public final class LeaseTable {
         List<String> wanted = Stream.ofNullable(claim.kind()).toList();
         String ofKind = wanted.isEmpty() ? "" : " AND (" + kind + " = ? OR " + kind + " IS NULL)";
         return sql.list(
-                row -> new Abandoned(row.getString(1), row.getLong(2), row.getString(3) != null),
-                "SELECT t.gid, t.epoch, " + kind + " FROM " + log + " t WHERE " + abandoned + ofKind
+                row -> new Abandoned(
+                        row.getString("gid"),
+                        row.getLong("epoch"),
+                        Objects.requireNonNullElse(row.getString(1), ""),
+                        LogRow.smallRecord(row)),
+                "SELECT " + kind + ", " + LogRow.SMALL_RECORD + " FROM " + log + " t WHERE " + abandoned + ofKind
                         + " ORDER BY t.state, t.decided_ms, t.gid LIMIT ? OFFSET ?",
                 claim.coordinator(),
                 wanted,

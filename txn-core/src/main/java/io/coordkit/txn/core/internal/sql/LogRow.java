@@ -24,6 +24,10 @@ final class LogRow {
     /** The columns that {@link #record} reads. */
     static final String RECORD = "gid, format, state, epoch, coordinator, reason, deadline_ms, branches";
 
+    /** The columns that {@link #smallRecord} reads. Large branches would make a list of many rows too slow. */
+    static final String SMALL_RECORD =
+            RECORD.replace("branches", "CASE WHEN OCTET_LENGTH(branches) <= 16384 THEN branches END AS branches");
+
     /** The columns that {@link #status} reads. */
     static final String STATUS = "gid, state, reason, decided_ms, attention, note";
 
@@ -87,5 +91,14 @@ final class LogRow {
             values.add(text.isEmpty() ? null : text);
         }
         return values;
+    }
+
+    /** Returns null if the row is large or unreadable. */
+    static @Nullable TxnRecord smallRecord(ResultSet rows) throws SQLException {
+        try {
+            return rows.getBytes("branches") == null ? null : record(rows);
+        } catch (UnreadableEntryException e) {
+            return null;
+        }
     }
 }

@@ -24,7 +24,7 @@ public record SqlClaims(LogDatabase database, LogTable table, LeaseTable leases,
             List<LeaseTable.Abandoned> found = database.ask(
                     "list of abandoned transactions", session -> leases.abandoned(session, claim, passedOver, limit));
             List<TxnRecord> claimed = found.stream()
-                    .filter(each -> each.hasKind() || isWanted(each.gid()))
+                    .filter(this::isWanted)
                     .flatMap(each -> claim(each).stream())
                     .toList();
             if (!claimed.isEmpty() || found.size() < limit) {
@@ -33,17 +33,15 @@ public record SqlClaims(LogDatabase database, LogTable table, LeaseTable leases,
         }
     }
 
-    /**
-     * Whether the claim includes a transaction that has no kind. Needs no lock, because a transaction's branches never
-     * change.
-     */
-    private boolean isWanted(String gid) {
-        if (claim.kind() == null) {
-            return true;
+    /** Whether the claim includes a transaction. Needs no lock, because a transaction's branches never change. */
+    private boolean isWanted(LeaseTable.Abandoned abandoned) {
+        if (abandoned.transaction() != null) {
+            return claim.takes(abandoned.kind(), abandoned.transaction());
         }
+        String gid = abandoned.gid();
         try {
             return database.ask("reading of '" + gid + "'", session -> table.find(session, gid))
-                    .filter(found -> claim.takes("", found))
+                    .filter(found -> claim.takes(abandoned.kind(), found))
                     .isPresent();
         } catch (UnreadableEntryException e) {
             return true; // the claim then skips this transaction and logs an error
