@@ -13,33 +13,37 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * A process of the third release and a current one share sagas, messages, inbox ids and branches. Then the process that
+ * A released process and a current one share sagas, messages, inbox ids and branches. Then the process that
  * has created the tables is killed, and the other one finishes its work. Each {@link Backlog} has the assertions.
  */
 class BacklogsSideBySideTest {
     private static final String CURRENT = System.getProperty("java.class.path");
-    private static final String RELEASED = Released.classPath(Released.THIRD);
 
-    private static final List<Database> SERVERS = List.of(Database.POSTGRESQL, Database.MARIADB);
-    static final List<Database> UPGRADED = TestSize.everyNth(2, 0, SERVERS);
-    static final List<Database> ROLLED_BACK = TestSize.everyNth(2, 1, SERVERS);
+    private static final List<Arguments> CASES = List.of(
+            Arguments.of(Released.FOURTH, Database.POSTGRESQL),
+            Arguments.of(Released.THIRD, Database.MARIADB),
+            Arguments.of(Released.FOURTH, Database.MARIADB),
+            Arguments.of(Released.THIRD, Database.POSTGRESQL));
+    static final List<Arguments> UPGRADED = TestSize.everyNth(4, 0, CASES);
+    static final List<Arguments> ROLLED_BACK = TestSize.everyNth(4, 1, CASES);
 
     @TempDir
     private Path directory;
 
     @ParameterizedTest
     @FieldSource("UPGRADED")
-    void currentProcess_worksBesideAReleasedOne_andTakesOver(Database kind) throws Exception {
-        assertTakesOver(kind, RELEASED, CURRENT);
+    void currentProcess_worksBesideAReleasedOne_andTakesOver(String release, Database kind) throws Exception {
+        assertTakesOver(kind, Released.classPath(release), CURRENT);
     }
 
     @ParameterizedTest
     @FieldSource("ROLLED_BACK")
-    void releasedProcess_worksBesideACurrentOne_andTakesOver(Database kind) throws Exception {
-        assertTakesOver(kind, CURRENT, RELEASED);
+    void releasedProcess_worksBesideACurrentOne_andTakesOver(String release, Database kind) throws Exception {
+        assertTakesOver(kind, CURRENT, Released.classPath(release));
     }
 
     private void assertTakesOver(Database kind, String ofVictim, String ofSurvivor) throws Exception {

@@ -1,5 +1,6 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.testkit.TestSize;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +27,10 @@ final class Released {
 
     static final String LAST = FOURTH;
 
-    static final List<String> ALL = List.of(FIRST, SECOND, THIRD);
+    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH);
 
-    /** The releases whose jars the repository contains. */
-    static final List<String> WITH_JARS = List.of(SECOND, THIRD);
+    /** The releases whose jars the repository contains. The third one takes part only in full runs. */
+    static final List<String> WITH_JARS = TestSize.everyNth(2, 0, List.of(SECOND, THIRD, FOURTH));
 
     private static final Path HOME = Path.of("released").toAbsolutePath();
     private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\].+");
@@ -58,7 +59,7 @@ final class Released {
         return switch (process % 3) {
             case 0 -> classPath(SECOND);
             case 1 -> System.getProperty("java.class.path");
-            default -> classPath(THIRD);
+            default -> classPath(TestSize.isFull() ? THIRD : LAST);
         };
     }
 

@@ -38,7 +38,7 @@ class SampleTest {
     /** The release that has stored the folder, the kind of transactions, and the sample that continues. */
     private static List<Arguments> upgrades() {
         return TestSize.everyNth(
-                6,
+                10,
                 0,
                 List.of(
                         Arguments.of(Released.SECOND, "2pc", "released"),
@@ -50,7 +50,11 @@ class SampleTest {
                         Arguments.of(Released.THIRD, "tcc", "released"),
                         Arguments.of(Released.THIRD, "tcc", "current"),
                         Arguments.of(Released.THIRD, "2pc", "released"),
-                        Arguments.of(Released.THIRD, "2pc", "current")));
+                        Arguments.of(Released.THIRD, "2pc", "current"),
+                        Arguments.of(Released.FOURTH, "tcc", "released"),
+                        Arguments.of(Released.FOURTH, "tcc", "current"),
+                        Arguments.of(Released.FOURTH, "2pc", "released"),
+                        Arguments.of(Released.FOURTH, "2pc", "current")));
     }
 
     /** The sample had not reached the last orders of its file. */

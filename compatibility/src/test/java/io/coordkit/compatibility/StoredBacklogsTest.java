@@ -1,41 +1,48 @@
 package io.coordkit.compatibility;
 
+import java.util.List;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** The current version finishes each {@link Backlog} that a killed process of the third release left behind. */
+/** The current version finishes each {@link Backlog} that a killed process of a release left behind. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class StoredBacklogsTest {
+    static final List<Arguments> STORED = Stream.of(Released.THIRD, Released.FOURTH)
+            .flatMap(release -> Stream.of(Database.values()).map(kind -> Arguments.of(release, kind)))
+            .toList();
+
     @ParameterizedTest
-    @EnumSource
-    void sagas_end_andEachStepTakesEffectOnce(Database kind) throws Exception {
-        try (Backlog sagas = new SagaBacklog(load(kind), Stalls.OFF)) {
+    @FieldSource("STORED")
+    void sagas_end_andEachStepTakesEffectOnce(String release, Database kind) throws Exception {
+        try (Backlog sagas = new SagaBacklog(load(release, kind), Stalls.OFF)) {
             sagas.finish();
         }
     }
 
     @ParameterizedTest
-    @EnumSource
-    void messages_arriveInOrder_andTheInboxKnowsItsIds(Database kind) throws Exception {
-        try (Backlog messages = new MessageBacklog(load(kind), Stalls.OFF)) {
+    @FieldSource("STORED")
+    void messages_arriveInOrder_andTheInboxKnowsItsIds(String release, Database kind) throws Exception {
+        try (Backlog messages = new MessageBacklog(load(release, kind), Stalls.OFF)) {
             messages.finish();
         }
     }
 
     @ParameterizedTest
-    @EnumSource
-    void branches_end_withTheirResultsAndIdempotencyKeys(Database kind) throws Exception {
-        try (Backlog branches = new BranchBacklog(load(kind), Stalls.OFF)) {
+    @FieldSource("STORED")
+    void branches_end_withTheirResultsAndIdempotencyKeys(String release, Database kind) throws Exception {
+        try (Backlog branches = new BranchBacklog(load(release, kind), Stalls.OFF)) {
             branches.finish();
         }
     }
 
-    private static DataSource load(Database kind) throws Exception {
-        return SqlDump.load(kind, Released.data(Released.THIRD, kind.prefix() + "-backlogs.sql"));
+    private static DataSource load(String release, Database kind) throws Exception {
+        return SqlDump.load(kind, Released.data(release, kind.prefix() + "-backlogs.sql"));
     }
 }

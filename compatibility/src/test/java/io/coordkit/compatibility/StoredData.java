@@ -43,16 +43,17 @@ final class StoredData {
         if (arguments.length == 0) {
             try (ChildJvm released = ChildJvm.startOn(
                     Released.classPath(Released.LAST), StoredData.class, Path.of("target/stored-data.log"), "write")) {
-                System.out.println("exit status " + released.waitFor(Duration.ofMinutes(5)));
+                System.out.println("exit status " + released.waitFor(Duration.ofMinutes(15)));
             }
             return;
         }
         Files.createDirectories(HOME);
-        transactions();
         backlogs();
         sqlLocks();
         redis();
         etcd();
+        incidents();
+        transactions(); // last, because its coordinator keeps writing to the log in files
         System.exit(0); // a shutdown hook stops the shared servers
     }
 
@@ -74,6 +75,15 @@ final class StoredData {
             Effects.createTable(database);
             new Backlogs(database, Stalls.ON).leave();
             SqlDump.write(kind, database, HOME.resolve(kind.prefix() + "-backlogs.sql"));
+        }
+    }
+
+    private static void incidents() throws Exception {
+        for (Database kind : Database.values()) {
+            DataSource database = kind.create();
+            Effects.createTable(database);
+            Incidents.leaveAll(database);
+            SqlDump.write(kind, database, HOME.resolve(kind.prefix() + "-incidents.sql"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.compatibility;
 
+import static io.coordkit.compatibility.Released.FOURTH;
 import static io.coordkit.compatibility.Released.SECOND;
 import static io.coordkit.compatibility.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -96,7 +97,10 @@ class StoredKeysTest {
         SECOND + ", POSTGRESQL",
         THIRD + ", H2",
         THIRD + ", MARIADB",
-        THIRD + ", POSTGRESQL"
+        THIRD + ", POSTGRESQL",
+        FOURTH + ", H2",
+        FOURTH + ", MARIADB",
+        FOURTH + ", POSTGRESQL"
     })
     void rowsInDatabases_areUnderstood(String release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + "-locks.sql"));

@@ -1,6 +1,7 @@
 package io.coordkit.compatibility;
 
 import static io.coordkit.compatibility.Released.FIRST;
+import static io.coordkit.compatibility.Released.FOURTH;
 import static io.coordkit.compatibility.Released.SECOND;
 import static io.coordkit.compatibility.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +38,10 @@ class StoredTransactionsTest {
         SECOND + ", POSTGRESQL",
         THIRD + ", H2",
         THIRD + ", MARIADB",
-        THIRD + ", POSTGRESQL"
+        THIRD + ", POSTGRESQL",
+        FOURTH + ", H2",
+        FOURTH + ", MARIADB",
+        FOURTH + ", POSTGRESQL"
     })
     void transactionsInTables_areCompleted(String release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + ".sql"));
