@@ -43,7 +43,8 @@ enum MigrationTool {
                 .locations(Stream.concat(Stream.of("filesystem:" + own), folders.map("classpath:"::concat))
                         .toArray(String[]::new))
                 .failOnMissingLocations(true)
-                .ignoreMigrationPatterns("*:future", "repeatable:missing").baselineOnMigrate(true)
+                .ignoreMigrationPatterns("*:future", "repeatable:missing")
+                .baselineOnMigrate(true)
                 .baselineVersion("0")
                 .load()
                 .migrate();

@@ -202,6 +202,7 @@ enum MySqlDialect implements Dialect {
             case 1062 -> Optional.of(SqlFailureKind.DUPLICATE_KEY);
             case 1290, 1792, 1836 -> Optional.of(SqlFailureKind.READ_ONLY);
             case 1118, 1153, 1406 -> Optional.of(SqlFailureKind.TOO_LARGE); // the row, the packet, or one value
+            case 1412 -> Optional.of(SqlFailureKind.NEWER_TABLE);
             case 1366 -> Optional.of(SqlFailureKind.UNSTORABLE_TEXT);
             case 1044, 1142, 1143, 1227 -> Optional.of(SqlFailureKind.NO_RIGHT);
             // The client's host is not allowed, the password is missing or expired, or the account is locked.

@@ -28,6 +28,8 @@ public enum SqlFailureKind {
     BAD_URL,
     /** The statement does not fit the tables. */
     BAD_STATEMENT,
+    /** The table was created or rebuilt after the first read of this transaction. Only a new one can use it. */
+    NEWER_TABLE,
     /** The wall filter of the pool Druid has refused the statement, and the database has not seen it. */
     FILTERED,
     OTHER;
@@ -115,8 +117,14 @@ public enum SqlFailureKind {
                 Optional.of(
                         "Remove wall from the pool's filters, or set the filter's throwException to false. Locks and"
                                 + " ids can also use a pool of their own");
-            case CONFLICT, LOCK_TIMEOUT, DUPLICATE_KEY, LOST_CONNECTION, TOO_LARGE, UNSTORABLE_TEXT, OTHER ->
-                Optional.empty();
+            case CONFLICT,
+                    LOCK_TIMEOUT,
+                    DUPLICATE_KEY,
+                    LOST_CONNECTION,
+                    TOO_LARGE,
+                    UNSTORABLE_TEXT,
+                    NEWER_TABLE,
+                    OTHER -> Optional.empty();
         };
     }
 }

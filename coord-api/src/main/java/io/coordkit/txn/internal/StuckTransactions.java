@@ -48,6 +48,11 @@ public record StuckTransactions(String shape, long count, AttentionCause.Example
     private static final Pattern BRANCH = Pattern.compile("(?:branch )?\\S+ \\((\\S+)\\) \\d+ attempts, last (.*)");
     private static final int PAGE = 10_000;
 
+    /** Returns the part of a note about one branch that has not acknowledged the decision. */
+    public static String noteOf(String branch, String participant, long attempts, String lastResult) {
+        return FIRST_BRANCH + branch + " (" + participant + END_OF_NAME + attempts + " attempts, last " + lastResult;
+    }
+
     /** Returns the group with only this entry, which must need an operator. */
     public static StuckTransactions of(TxnEntry entry) {
         String note = entry.status().note();

@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.txn.TxnDetails;
+import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
@@ -64,7 +65,8 @@ record BranchProgress(
     /** Describes the progress in one line, for people. */
     @Override
     public String toString() {
-        return "branch " + id + " (" + participant + "): "
-                + (acknowledged ? "acknowledged" : attempts + " attempts, last " + lastResult);
+        return acknowledged
+                ? "branch " + id + " (" + participant + "): acknowledged"
+                : StuckTransactions.noteOf(id, participant, attempts, lastResult);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InboxRow {
     /** Is added to the counter as the mark. No id has that many calls. */
-    private static final long IN_DOUBT = 1L << 40;
+    static final long IN_DOUBT = 1L << 40;
 
     private static final String ONE = " WHERE receiver = ? AND id = ?";
 

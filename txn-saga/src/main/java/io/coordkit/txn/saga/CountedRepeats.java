@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CountedRepeats {
     /** Begins the reason of the refusal. A saga that reads these words needs attention at once. */
-    static final String KILLS = "The call probably kills the participant's process";
+    private static final String KILLS = "The call probably kills the participant's process";
 
     private static final Logger log = LoggerFactory.getLogger(GuardedSagaParticipant.class);
 
@@ -44,11 +44,11 @@ final class CountedRepeats {
             try {
                 return work.get();
             } catch (CoordException e) { // after an operator's retry, this shows that the call no longer kills
-                forget(call, counter(call, operation));
+                forget(call, counter(call.step(), operation));
                 throw e;
             }
         }
-        String counter = counter(call, operation);
+        String counter = counter(call.step(), operation);
         if (outdated.contains(List.of(call.run(), counter))) {
             delete(call, counter);
         }
@@ -68,8 +68,14 @@ final class CountedRepeats {
         }
     }
 
-    private static String counter(SagaCall call, String operation) {
-        return operation + " " + SagaPlan.hash(call.step()).substring(0, 32);
+    /** Whether a participant has refused a call because of its deaths. */
+    static boolean reportsDeaths(String reason) {
+        return reason.contains(KILLS);
+    }
+
+    /** The value of the column {@code step} in the row with the count. */
+    static String counter(String step, String operation) {
+        return operation + " " + SagaPlan.hash(step).substring(0, 32);
     }
 
     private void delete(SagaCall call, String counter) {

@@ -41,7 +41,7 @@ final class SagaGuardTable {
     SagaGuardTable(Dialect dialect, QualifiedTable table, String participant) {
         this.table = table;
         this.participant = participant;
-        this.endStep = "end " + Payload.of(participant.getBytes(UTF_8)).sha256().substring(0, 32);
+        this.endStep = endStep(participant);
         this.now = dialect.nowMillis();
         this.rows = new CountedRows(
                 table,
@@ -176,5 +176,10 @@ final class SagaGuardTable {
 
     private static List<String> key(SagaCall call) {
         return List.of(call.run(), call.step());
+    }
+
+    /** The value of the column {@code step} in the row that only records the end of a run. */
+    static String endStep(String participant) {
+        return "end " + Payload.of(participant.getBytes(UTF_8)).sha256().substring(0, 32);
     }
 }

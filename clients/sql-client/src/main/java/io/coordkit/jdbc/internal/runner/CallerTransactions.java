@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.Connection;
@@ -103,7 +104,7 @@ public final class CallerTransactions {
             if (owner.isPresent()) {
                 owner.get().blocker().allowImplicitCommits(false);
             }
-            return work.run();
+            return namingRemedy(work);
         } catch (Exception | Error e) { // Kotlin and Lombok also throw undeclared exceptions
             if (owner.isPresent()) {
                 owner.get().blocker().failedCalls.add(savepoint, e);
@@ -111,6 +112,24 @@ public final class CallerTransactions {
                 markRollbackOnly(connection, e);
             }
             throw e;
+        }
+    }
+
+    private static <T> T namingRemedy(Statements.Call<T> work) throws SQLException {
+        try {
+            return work.run();
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.NEWER_TABLE) {
+                throw e;
+            }
+            throw new SQLException(
+                    e.getMessage() + ". A table was created after this transaction began, probably by the first use of"
+                            + " the outbox, an inbox or sagas. Roll the transaction back, and run it again. To avoid"
+                            + " this on a new database, call kit.outbox() or kit.sagas() at the start, or create the"
+                            + " tables beforehand",
+                    e.getSQLState(),
+                    e.getErrorCode(),
+                    e);
         }
     }
 

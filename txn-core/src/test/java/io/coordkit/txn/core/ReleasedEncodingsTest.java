@@ -1,0 +1,54 @@
+package io.coordkit.txn.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.PermanentEntry;
+import io.coordkit.txn.internal.CoordinatorId;
+import io.coordkit.txn.internal.StuckTransactions;
+import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnLog;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Released processes write and read these values, so they never change. */
+class ReleasedEncodingsTest {
+    @Test
+    void businessCode_isInTheAbortCodeAndInTheReason() {
+        TxnFacts facts = TxnFacts.ofStored("tcc", ":sold-out", "stock", "");
+        assertThat(facts.abortCause().orElseThrow().businessCode()).isEqualTo("sold-out");
+        assertThat(facts.storedAbortCode()).isEqualTo(":sold-out");
+        assertThat(new BranchReply.Refused(BranchReply.Code.UNSUPPORTED, "No\u001fsold-out").businessCode())
+                .isEqualTo("sold-out");
+    }
+
+    @Test
+    void markOfTheLog_followsTheCoordinator() {
+        CoordinatorId id = new CoordinatorId("shop", 12, "ab3");
+        assertThat(id).hasToString("shop/12#ab3");
+        assertThat(CoordinatorId.parse("shop/12#ab3")).contains(id);
+    }
+
+    @Test
+    void causes_areWordsInNotesGidsAndRefusals() {
+        assertThat(StuckTransactions.noteOf("2", "stock", 9, "HEURISTIC: lost"))
+                .isEqualTo("branch 2 (stock): 9 attempts, last HEURISTIC: lost");
+        assertThat(StuckTransactions.REPORT).isEqualTo("coordkit:diverged:");
+        assertThat(GuardedCalls.FORBIDDEN).isEqualTo("its code did something forbidden: ");
+    }
+
+    @Test
+    void identityAndOwnerOfALog_areTheLastWordsOfAborts(@TempDir Path folder) {
+        assertThat(TxnEntry.IDENTITY).isEqualTo("coordkit:log-identity");
+        try (TxnLog log = FileTxnLog.open(folder)) {
+            PermanentEntry entry = new PermanentEntry(TxnEntry.OWNER, "belongs to");
+            entry.write(log, "shop", "owner/1");
+
+            assertThat(log.status("coordkit:log-owner").orElseThrow().reason()).isEqualTo("belongs to shop");
+            assertThat(entry.read(log)).contains("shop");
+        }
+    }
+}
