@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
@@ -38,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -1043,7 +1046,9 @@ abstract class XaParticipantContract {
         open().close();
         execute("ALTER TABLE coordkit_xa_guard DROP COLUMN qualifier");
         try (OpenDatabase released = OpenDatabase.open(database, "its participants")) {
-            XaGuard guard = released.server().guard(released, released.table("coordkit_xa_guard"), false);
+            QualifiedTable old =
+                    released.ask(sql -> TableCatalog.of(sql, Optional.empty()).find(sql, "coordkit_xa_guard"));
+            XaGuard guard = released.server().guard(released, old, false);
             XaBranch branch =
                     released.begin(number -> BranchXid.of(gid, "1", deadline, number, 1, "home", "first/1"), false);
             assertThat(guard.isNew(branch.session(), branch.xid(), Payload.of(new byte[] {'a'})))

@@ -245,7 +245,8 @@ class SettlingTest {
         assertThat(BranchCalls.begin(without, "shop/order", TRY, 1).join()).isEqualTo("done");
         assertThat(without.admin().list("", 9)).hasSize(1);
 
-        assertThatThrownBy(() -> without.admin().stop(ID, "", "ada", "x")).hasMessageContaining("ALTER TABLE");
+        assertThatThrownBy(() -> without.admin().stop(ID, "", "ada", "x"))
+                .hasMessageContainingAll("R__coordkit_txn_tcc_002.sql", "ALTER TABLE");
         assertThat(BranchCalls.begin(without, "shop/order", CONFIRM, 2).join()).isEqualTo("done");
     }
 }

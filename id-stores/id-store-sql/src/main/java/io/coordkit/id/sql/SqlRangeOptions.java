@@ -10,7 +10,7 @@ import io.coordkit.config.internal.SegmentSetting;
  *     in its row is used. You can change it there at any time, except for {@link SqlRangeTable#AUTO_INCREMENT} and the
  *     databases of a {@link SqlRangeGroup}
  * @param createTable whether to create the table if it does not exist, default true. If false, run
- *     {@code io/coordkit/id/sql/<table>-postgresql.sql}, {@code -mysql.sql} or {@code -h2.sql} from this module
+ *     the scripts in {@code io/coordkit/id/sql/tables} from this module
  *     yourself
  * @param table the table that records the ranges, default {@link SqlRangeTable#ID_GENERATOR}
  */

@@ -21,8 +21,7 @@ import javax.sql.DataSource;
 /**
  * Leases worker numbers from the table {@code coordkit_worker_lease} in a PostgreSQL, MySQL, MariaDB or H2 database.
  * Generators of type {@code snowflake} put these numbers into their ids. The table is created if it does not exist. You
- * can also create it with {@code io/coordkit/id/sql/coordkit_worker_lease-postgresql.sql}, {@code -mysql.sql} or
- * {@code -h2.sql}.
+ * can also create it with the scripts in {@code io/coordkit/id/sql/tables}.
  *
  * <p><b>Promised,</b> as long as the database keeps committed data: a worker number has one owner at a time. Generators
  * that were paused or restarted never repeat an id. Only the database's clock is used. If a row is deleted, ids do not
