@@ -9,7 +9,9 @@ import io.coordkit.spring.OnConfirm;
 import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.saga.GuardedSagaParticipant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -130,8 +132,28 @@ class BeanMistakesTest {
     @Participant(name = "stock", dataSource = "second")
     static class OtherDatabase extends BeanStartTest.Echo<String> {}
 
+    @Participant(name = "card")
+    static class AnnotatedOutside extends OutsideBeanTest.Payments {}
+
+    static class UntypedSteps {
+        @Bean
+        ParticipantSteps<?, ?> card() {
+            return new OutsideBeanTest.Cards().card(new OutsideBeanTest.Payments());
+        }
+    }
+
+    static class SagaSteps {
+        @Bean
+        ParticipantSteps<String, String> card() {
+            return GuardedSagaParticipant.steps((step, request) -> request, (step, request, result) -> {});
+        }
+    }
+
     static Stream<Arguments> beans() {
         return Stream.of(
+                arguments(AnnotatedOutside.class, "return steps.withGuarantee"),
+                arguments(UntypedSteps.class, "does not declare its request and result"),
+                arguments(SagaSteps.class, "For sagas, define a bean"),
                 arguments(NoTry.class, "has 0 methods with @OnTry"),
                 arguments(TwoTries.class, "has 2 methods with @OnTry"),
                 arguments(TwoRequests.class, "exactly one for the request"),

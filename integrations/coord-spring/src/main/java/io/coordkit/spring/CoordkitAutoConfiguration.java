@@ -44,6 +44,7 @@ import org.springframework.util.ClassUtils;
 @ImportRuntimeHints(NativeHints.class)
 public class CoordkitAutoConfiguration {
     static final String PARTS = "coordkitParts";
+    static final String ALL_PARTS = "coordkitAllParts";
     private static final String LOCKS = "coordkitLocks";
 
     /** Is created at the start. With lazy initialization, locks and ids are created by their first caller. */
@@ -118,7 +119,7 @@ public class CoordkitAutoConfiguration {
     }
 
     /** All parts in one object, for {@link Coordkit#awaitIdle} in tests. It opens and closes nothing. */
-    @Bean
+    @Bean(ALL_PARTS)
     @Lazy
     @ConditionalOnCoordkit
     @ConditionalOnMissingBean

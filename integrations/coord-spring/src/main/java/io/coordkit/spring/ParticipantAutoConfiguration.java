@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.internal.Threads;
+import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.spring.internal.participant.BeanParticipants;
 import io.coordkit.spring.internal.participant.ParticipantOpener;
 import io.coordkit.spring.internal.participant.ServedParticipants;
@@ -11,17 +12,22 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
-/** Opens the beans with {@link Participant}. */
+/** Opens the beans with {@link Participant}, and those of the type {@link io.coordkit.txn.ParticipantSteps}. */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(name = "io.coordkit.txn.tcc.GuardedParticipant")
 @ConditionalOnCoordkit
 @ConditionalOnBean(name = CoordkitAutoConfiguration.PARTS)
 public class ParticipantAutoConfiguration {
 
+    /** Leaves beans of steps alone if the application seems to pass them to its own {@link Coordkit#on}. */
     @Bean
-    ServedParticipants coordkitServedParticipants(ConfigurableListableBeanFactory beans) {
-        return new ServedParticipants(beans);
+    ServedParticipants coordkitServedParticipants(ConfigurableListableBeanFactory beans, Environment environment) {
+        boolean hasLog = beans.containsBean(BeanNames.TCC)
+                || SettingSource.read(environment).keySet().stream()
+                        .anyMatch(key -> key.startsWith("coordkit.participants.logs."));
+        return new ServedParticipants(beans, hasLog && beans.containsBean(CoordkitAutoConfiguration.ALL_PARTS));
     }
 
     @Bean

@@ -78,8 +78,8 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
     public void destroy() {
         served.all()
                 .forEach(each -> each.opened()
-                        .completeExceptionally(new TxnException(
-                                "Participant '" + each.annotation().name() + "' has not started", null)));
+                        .completeExceptionally(
+                                new TxnException("Participant '" + each.name() + "' has not started", null)));
         opened.forEach(BranchEndpoint::close);
         logs.close();
     }

@@ -4,9 +4,11 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.spring.Participant;
 import io.coordkit.spring.internal.ManagedTransactions;
+import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.tcc.SettingsTccProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -27,18 +29,46 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
         Participant annotation = declared.annotation();
         ManagedTransactions transactions = ManagedTransactions.checked(
                 name(),
-                bean("transactionManager", annotation.transactionManager(), PlatformTransactionManager.class),
-                annotation.dataSource().isEmpty()
+                bean(
+                        "transactionManager",
+                        annotation == null ? "" : annotation.transactionManager(),
+                        PlatformTransactionManager.class),
+                annotation == null || annotation.dataSource().isEmpty()
                         ? null
                         : bean("dataSource", annotation.dataSource(), DataSource.class),
                 beans);
-        BeanSteps steps = new BeanSteps(beans.getBean(used(declared.bean())), transactions);
-        ParticipantType<Object, Object> type = type(steps);
+        Object bean = beans.getBean(used(declared.bean()));
+        ParticipantSteps<Object, Object> steps;
+        ParticipantType<Object, Object> type;
+        if (annotation == null) {
+            ResolvableType generic = ServedParticipants.declaredType(beans, declared.bean());
+            steps = checked(bean, generic);
+            type = type(generic.getGeneric(0), generic.getGeneric(1));
+        } else {
+            BeanSteps methods = new BeanSteps(bean, transactions);
+            steps = methods;
+            type = type(methods.request(), methods.result());
+        }
         return () -> (GuardedParticipant) parts.openParticipant(transactions.source(), type, steps, logs);
     }
 
+    @SuppressWarnings("unchecked") // the codecs follow the declaration of the bean
+    private ParticipantSteps<Object, Object> checked(Object bean, ResolvableType generic) {
+        ParticipantSteps<Object, Object> steps = (ParticipantSteps<Object, Object>) bean;
+        if (!new SettingsTccProvider().takes(steps)) {
+            throw new ConfigurationException("Bean '" + declared.bean()
+                    + "' has no try, confirm and cancel. For sagas, define a bean of the type GuardedSagaParticipant");
+        }
+        if (Stream.of(generic.getGenerics()).anyMatch(each -> each.toClass() == Object.class)) {
+            throw new ConfigurationException(
+                    "Bean '" + declared.bean()
+                            + "' does not declare its request and result. Give its method a type such as ParticipantSteps<Charge, String>");
+        }
+        return steps;
+    }
+
     private String name() {
-        return declared.annotation().name();
+        return declared.name();
     }
 
     /** Makes Spring close the participant before this bean. */
@@ -52,21 +82,24 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
             return beans.getBean(
                     used(chosen.isEmpty() ? beans.resolveNamedBean(type).getBeanName() : chosen), type);
         } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
+            String remedy = declared.annotation() == null
+                    ? "Define one, or mark one as @Primary"
+                    : "Set " + attribute + " of @Participant to the name of such a bean";
             throw new ConfigurationException(
-                    "Participant '" + name() + "' needs a " + type.getSimpleName() + ". " + e.getMessage() + ". Set "
-                            + attribute + " of @Participant to the name of such a bean",
+                    "Participant '" + name() + "' needs a " + type.getSimpleName() + ". " + e.getMessage() + ". "
+                            + remedy,
                     e);
         }
     }
 
     @SuppressWarnings("unchecked") // checked as far as the declaration of the bean tells
-    private ParticipantType<Object, Object> type(BeanSteps steps) {
+    private ParticipantType<Object, Object> type(ResolvableType request, ResolvableType result) {
         List<String> named = Stream.of(beans.getBeanNamesForType(ParticipantType.class))
                 .filter(bean ->
                         beans.getBean(bean, ParticipantType.class).name().equals(name()))
                 .toList();
         if (named.isEmpty()) {
-            return DefaultCodecs.type(name(), steps.request(), steps.result());
+            return DefaultCodecs.type(name(), request, result);
         }
         if (named.size() > 1) {
             throw new ConfigurationException(
@@ -74,14 +107,12 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
         }
         String bean = named.get(0);
         ParticipantType<Object, Object> type = beans.getBean(bean, ParticipantType.class);
-        ResolvableType generic = beans.containsBeanDefinition(bean)
-                ? beans.getMergedBeanDefinition(bean).getResolvableType()
-                : ResolvableType.NONE;
-        if (type.result().isEmpty() != DefaultCodecs.isNone(steps.result())
-                || differs(generic.getGeneric(0), steps.request())
-                || (type.result().isPresent() && differs(generic.getGeneric(1), steps.result()))) {
+        ResolvableType generic = ServedParticipants.declaredType(beans, bean);
+        if (type.result().isEmpty() != DefaultCodecs.isNone(result)
+                || differs(generic.getGeneric(0), request)
+                || (type.result().isPresent() && differs(generic.getGeneric(1), result))) {
             throw new ConfigurationException("The ParticipantType of bean '" + bean + "' does not fit participant '"
-                    + name() + "', whose try takes " + steps.request() + " and returns " + steps.result()
+                    + name() + "', whose try takes " + request + " and returns " + result
                     + ". Give both the same request and result");
         }
         return type;

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.spring.Participant;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.StepContext;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
@@ -54,6 +55,12 @@ final class StepMethod {
         this.type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
         Set<Method> found = MethodIntrospector.selectMethods(
                 type, (ReflectionUtils.MethodFilter) method -> AnnotatedElementUtils.hasAnnotation(method, annotation));
+        if (found.isEmpty() && bean instanceof OutsideSteps) {
+            throw new ConfigurationException(
+                    "The participant " + type.getName()
+                            + " makes outside calls, so it needs a guarantee. Remove @Participant."
+                            + " Define a bean of the type ParticipantSteps with the participant's name, and return steps.withGuarantee(...)");
+        }
         if (found.size() != 1) {
             throw new ConfigurationException("The participant " + type.getName() + " has " + found.size()
                     + " methods with @" + annotation.getSimpleName() + ". It needs exactly one");
