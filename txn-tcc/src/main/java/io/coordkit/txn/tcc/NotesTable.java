@@ -68,11 +68,11 @@ record NotesTable(TccGuardColumns layout) {
     }
 
     Optional<StoredBranch> find(Statements sql, BranchKey key) throws SQLException {
-        return sql.first(this::branch, select() + TccGuardTable.ONE, key.values());
+        return sql.first(this::branch, select(sql) + TccGuardTable.ONE, key.values());
     }
 
     Optional<StoredBranch> lock(Statements sql, BranchKey key) throws SQLException {
-        return sql.first(this::branch, select() + TccGuardTable.ONE + " FOR UPDATE", key.values());
+        return sql.first(this::branch, select(sql) + TccGuardTable.ONE + " FOR UPDATE", key.values());
     }
 
     /** Lists open and stopped branches. */
@@ -84,14 +84,15 @@ record NotesTable(TccGuardColumns layout) {
         participant.ifPresent(values::add);
         return sql.list(
                 this::branch,
-                select() + " WHERE " + OPEN + wanted + " UNION ALL " + select() + " WHERE " + STOPPED + wanted
+                select(sql) + " WHERE " + OPEN + wanted + " UNION ALL " + select(sql) + " WHERE " + STOPPED + wanted
                         + " ORDER BY gid, branch LIMIT ?",
                 values,
                 values,
                 limit);
     }
 
-    private String select() {
+    private String select(Statements sql) throws SQLException {
+        layout.salt().read(sql);
         return "SELECT gid, branch, participant, home, state, deadline_ms, "
                 + layout.dialect().nowMillis() + " AS now_ms" + layout.ifNotes(", notes")
                 + (layout.isOutside() ? ", answer, decision" : "") + " FROM " + layout.table();
@@ -104,6 +105,7 @@ record NotesTable(TccGuardColumns layout) {
                 BranchKey.of(row),
                 row.getString("participant"),
                 row.getString("home"),
+                layout.salt().scope(row.getString("home")),
                 isOutside,
                 layout.state(row),
                 isOutside ? row.getInt("answer") : OutsideTable.UNKNOWN,

@@ -11,6 +11,7 @@ import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
@@ -56,7 +57,7 @@ final class OutsideBranches implements ParticipantBranches {
                 new NotesTable(layout),
                 codecs,
                 guarantee);
-        calls = new OutsideCalls<>(rows, guard, steps, codecs);
+        calls = new OutsideCalls<>(rows, guard, steps, codecs, layout.salt());
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
         pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
@@ -71,8 +72,12 @@ final class OutsideBranches implements ParticipantBranches {
                         .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
                 TccGuardColumns layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
                     TableState table = tables.open(sql, OutsideTable.NAME, OutsideSteps.class);
-                    return TccGuardColumns.checked(sql.dialect(), table, runtime.name(), codecs.hasResults());
+                    return TccGuardColumns.checked(sql.dialect(), table, runtime.name(), codecs.hasResults())
+                            .with(KeySalt.open(sql, tables, table));
                 });
+                if (runtime.homes().containsKey(NamedLogs.UNNAMED)) {
+                    layout.salt().requireScope(NamedLogs.UNNAMED);
+                }
                 OutsideBranches branches = new OutsideBranches(runtime, layout, steps, codecs, guarantee);
                 branches.database.reserve();
                 branches.sweeper.start();

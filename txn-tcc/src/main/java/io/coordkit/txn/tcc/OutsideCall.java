@@ -9,15 +9,18 @@ import java.util.UUID;
 
 /** One call to an outside service. All its values are the same at each repeat, in every process. Immutable. */
 public final class OutsideCall {
+    private final String scope;
     private final BranchCall call;
     private final Operation operation;
     private final int generation;
 
     /**
+     * @param scope see {@link KeySalt#scope}
      * @param operation differs from that of the coordinator's call if a cancel repeats the try
      * @param generation see {@link BranchNotes#generation}; 0 for a try
      */
-    OutsideCall(BranchCall call, Operation operation, int generation) {
+    OutsideCall(String scope, BranchCall call, Operation operation, int generation) {
+        this.scope = scope;
         this.generation = generation;
         this.call = call;
         this.operation = operation;
@@ -27,14 +30,17 @@ public final class OutsideCall {
      * The idempotency key of this call: a UUID of 36 characters in lower case. It differs by the name of the log, the
      * gid, the branch and the operation. It is no secret. A confirm or a cancel gets a new key if it is sent after an
      * operator has settled the branch.
+     *
+     * <p>For a log without a name, it also differs by a random salt of the participant's table. Tables that the first four
+     * releases have created have no salt.
      */
     public String key() {
-        return key(call.origin().home(), BranchKey.of(call), operation, generation);
+        return key(scope, BranchKey.of(call), operation, generation);
     }
 
     /** The {@link #key} of this branch's try. By this key, the service finds the reservation if there is no result. */
     public String tryKey() {
-        return key(call.origin().home(), BranchKey.of(call), Operation.TRY, 0);
+        return key(scope, BranchKey.of(call), Operation.TRY, 0);
     }
 
     /** The transaction's global id. */
@@ -51,8 +57,8 @@ public final class OutsideCall {
      * Services remember these keys, so the way to compute them never changes. The names contain no spaces. The result
      * is a UUID of version 8 (RFC 9562) with 122 bits of the hash.
      */
-    static String key(String home, BranchKey branch, Operation of, int generation) {
-        String names = String.join(" ", home, branch.gid(), branch.branch(), of.name())
+    static String key(String scope, BranchKey branch, Operation of, int generation) {
+        String names = String.join(" ", scope, branch.gid(), branch.branch(), of.name())
                 + (generation == 0 ? "" : " " + generation);
         String hash = Payload.of(names.getBytes(StandardCharsets.US_ASCII)).sha256();
         long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);

@@ -29,6 +29,7 @@ final class OutsideCalls<Q, R> {
     private final OutsideGuard guard;
     private final OutsideSteps<Q, R> steps;
     private final StepCodecs<Q, R> codecs;
+    private final KeySalt salt;
 
     /**
      * What the service has answered to one try.
@@ -37,16 +38,23 @@ final class OutsideCalls<Q, R> {
      */
     private record Answer<R>(TryReply reply, @Nullable R result, boolean isStorable) {}
 
-    OutsideCalls(RowTransactions database, OutsideGuard guard, OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
+    OutsideCalls(
+            RowTransactions database,
+            OutsideGuard guard,
+            OutsideSteps<Q, R> steps,
+            StepCodecs<Q, R> codecs,
+            KeySalt salt) {
         this.database = database;
         this.guard = guard;
         this.steps = steps;
         this.codecs = codecs;
+        this.salt = salt;
     }
 
     /** @throws RefusedException if the guard refuses */
     TryReply reserve(BranchCall call) {
         Q request = codecs.request(call); // first, so that an unreadable request leaves no intent
+        salt.requireScope(call.origin().home());
         OutsideRow row = requireRow(call, sql -> Optional.of(guard.beforeTry(sql, call)));
         if (!row.lacksAnswer()) {
             return row.answer().orElse(DONE);
@@ -83,7 +91,7 @@ final class OutsideCalls<Q, R> {
     }
 
     private Answer<R> callTry(BranchCall call, Q request, OutsideRow row) {
-        OutsideCall outside = new OutsideCall(row.withStoredLog(call), Operation.TRY, 0);
+        OutsideCall outside = keyed(row.withStoredLog(call), Operation.TRY, 0);
         return outside(call, row.tried(), () -> {
             try {
                 return written(call, steps.onTry(outside, request));
@@ -107,7 +115,7 @@ final class OutsideCalls<Q, R> {
     }
 
     private void callEnd(BranchCall call, OutsideRow row, @Nullable R result) {
-        OutsideCall outside = new OutsideCall(row.withStoredLog(call), call.operation(), row.notes().generation);
+        OutsideCall outside = keyed(row.withStoredLog(call), call.operation(), row.notes().generation);
         Q request = codecs.request(call);
         outside(call, row.remembersSince(call.operation()), () -> {
             if (call.operation() == Operation.CONFIRM) {
@@ -154,14 +162,18 @@ final class OutsideCalls<Q, R> {
         return row;
     }
 
-    private static RefusedException attention(BranchCall call, BranchNotes notes) {
+    private OutsideCall keyed(BranchCall call, Operation operation, int generation) {
+        return new OutsideCall(salt.requireScope(call.origin().home()), call, operation, generation);
+    }
+
+    private RefusedException attention(BranchCall call, BranchNotes notes) {
         String advice = BranchAdvice.refusal(BranchKey.of(call), notes.stop, true);
         log.error(
                 "{}, with the keys {} for the try, {} for the confirm and {} for the cancel, {} ({})",
                 call,
-                new OutsideCall(call, Operation.TRY, 0).key(),
-                new OutsideCall(call, Operation.CONFIRM, notes.generation).key(),
-                new OutsideCall(call, Operation.CANCEL, notes.generation).key(),
+                keyed(call, Operation.TRY, 0).key(),
+                keyed(call, Operation.CONFIRM, notes.generation).key(),
+                keyed(call, Operation.CANCEL, notes.generation).key(),
                 advice,
                 Runbook.OUTSIDE_BRANCH.see());
         return new RefusedException(Code.HEURISTIC, call + " " + advice);

@@ -61,7 +61,9 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
             for (String name : List.of(TccGuardTable.NAME, OutsideTable.NAME)) {
                 TableState found = TableState.read(sql, tables.find(sql, name), GuardedParticipant.class);
                 if (found.isUsable()) {
-                    admins.add(new SqlBranchAdmin(rows, new TccGuardColumns(sql.dialect(), found), Optional.empty()));
+                    TccGuardColumns layout =
+                            new TccGuardColumns(sql.dialect(), found, KeySalt.open(sql, tables, found));
+                    admins.add(new SqlBranchAdmin(rows, layout, Optional.empty()));
                 }
             }
             return List.copyOf(admins);

@@ -18,6 +18,7 @@ import java.util.Optional;
  * <p>Operators never choose between confirm and cancel. A row has its decision only from a coordinator or a log.
  * Without one, they can end it only if its try has never voted yes, so that no commit can include it.
  *
+ * @param keyScope see {@link KeySalt#scope}
  * @param answer the column of {@link OutsideTable}; unknown for other branches
  * @param decision the end that has begun; {@code TRIED} if none is known
  * @param now when the row was read
@@ -26,6 +27,7 @@ record StoredBranch(
         BranchKey key,
         String participant,
         String home,
+        Optional<String> keyScope,
         boolean isOutside,
         State stored,
         int answer,
@@ -118,12 +120,12 @@ record StoredBranch(
     @Override
     public Map<String, String> keys() {
         Map<String, String> keys = new LinkedHashMap<>();
-        if (isOutside) {
-            keys.put("try", OutsideCall.key(home, key, Operation.TRY, 0));
+        if (isOutside && keyScope.isPresent()) {
+            keys.put("try", OutsideCall.key(keyScope.get(), key, Operation.TRY, 0));
             end().ifPresent(end -> {
                 for (int generation = 0; generation <= notes.generation; generation++) {
                     String name = BranchAdvice.name(end) + (generation == 0 ? "" : " " + (generation + 1));
-                    keys.put(name, OutsideCall.key(home, key, end, generation));
+                    keys.put(name, OutsideCall.key(keyScope.get(), key, end, generation));
                 }
             });
         }

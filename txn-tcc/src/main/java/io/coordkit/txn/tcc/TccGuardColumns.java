@@ -12,8 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Names and reads the columns that the guard table and the table of outside calls may lack. */
-record TccGuardColumns(Dialect dialect, TableState found) {
+record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+
+    TccGuardColumns(Dialect dialect, TableState found) {
+        this(dialect, found, KeySalt.none());
+    }
 
     /**
      * Warns of what a participant cannot do on this table.
@@ -37,6 +41,10 @@ record TccGuardColumns(Dialect dialect, TableState found) {
                         participant,
                         lack));
         return new TccGuardColumns(dialect, found);
+    }
+
+    TccGuardColumns with(KeySalt ofKeys) {
+        return new TccGuardColumns(dialect, found, ofKeys);
     }
 
     QualifiedTable table() {

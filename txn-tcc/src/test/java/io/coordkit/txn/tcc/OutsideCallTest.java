@@ -16,7 +16,8 @@ class OutsideCallTest {
     private static OutsideCall call(String home, long epoch, Operation operation) {
         TxnOrigin origin = new TxnOrigin(home, "coordinator/" + epoch, epoch, Instant.ofEpochSecond(epoch));
         Payload request = Payload.of(new byte[0]);
-        return new OutsideCall(new BranchCall("order-1", "1", "p", operation, 1, origin, request, ""), operation, 0);
+        return new OutsideCall(
+                home, new BranchCall("order-1", "1", "p", operation, 1, origin, request, ""), operation, 0);
     }
 
     @Test
