@@ -76,6 +76,9 @@ public interface Outbox extends AutoCloseable {
      * Starts to deliver the messages of a destination in this process, including those that are waiting.
      *
      * @throws IllegalStateException if this outbox already has a destination of that name, or is closed
+     * @throws io.coordkit.ConfigurationException if a service with another name delivers this destination from the same
+     *     tables; see the setting {@code coordkit.outbox.other-services}
+     * @throws io.coordkit.BackendUnreachableException if the database does not answer that check
      */
     void deliverTo(String name, Destination destination);
 

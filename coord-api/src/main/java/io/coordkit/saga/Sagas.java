@@ -24,7 +24,8 @@ public interface Sagas extends AutoCloseable {
      *
      * @return this object
      * @throws IllegalArgumentException if a definition has no steps, or another one has the same name and version
-     * @throws io.coordkit.ConfigurationException if a remote step needs a participant that is not configured
+     * @throws io.coordkit.ConfigurationException if a remote step needs a participant that is not configured, or if a
+     *     service with another name runs the saga on the same tables; see {@code coordkit.sagas.other-services}
      */
     Sagas register(Saga<?>... definitions);
 

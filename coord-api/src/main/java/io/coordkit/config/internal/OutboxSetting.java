@@ -31,6 +31,11 @@ public final class OutboxSetting {
                     + " it [adapts to the pool and to calls that hang](../production/overload.md).");
     public static final Setting<Duration> INBOX_RETENTION =
             TABLE.duration("inbox-retention", "7d", "1s", "36500d").help("How long an inbox remembers an id");
+    public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")
+            .unset("`refuse`, but only a warning on tables of the first four releases")
+            .range("`share`, `refuse`")
+            .help("What this process does if a [service with another name](../production/service-names.md) has the"
+                    + " same destination on these tables");
 
     static {
         TABLE.share("", StoreSetting.OF_DATABASES);

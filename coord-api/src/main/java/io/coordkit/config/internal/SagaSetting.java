@@ -40,6 +40,11 @@ public final class SagaSetting {
             .byDefault(16)
             .help("The maximum number of concurrent calls of this process to one participant, and of one outside"
                     + " step. The default grows while calls hang.");
+    public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")
+            .unset("`refuse`, but only a warning on tables of the first four releases")
+            .range("`share`, `refuse`")
+            .help("What this process does if a [service with another name](../production/service-names.md) has the"
+                    + " same saga on these tables");
 
     static {
         TABLE.share("", StoreSetting.OF_DATABASES);

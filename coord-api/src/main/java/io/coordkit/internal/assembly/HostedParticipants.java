@@ -64,7 +64,7 @@ final class HostedParticipants {
         declared.locals.forEach((name, local) -> {
             Map<String, InquiryEndpoint> logs = new TreeMap<>(declared.served.contains(name) ? others : Map.of());
             if (declared.own.contains(name)) {
-                ownLogs.forEach((home, log) -> logs.merge(home, log, (other, own) -> NamedLogs.either(own, other)));
+                ownLogs.forEach((home, log) -> NamedLogs.addOwn(logs, home, log));
             }
             AutoCloseable participant = local.open(opener, Objects.requireNonNull(declared.database), logs);
             opened.push(() -> PartOpener.close(participant));

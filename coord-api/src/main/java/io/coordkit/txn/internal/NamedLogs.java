@@ -49,6 +49,17 @@ public final class NamedLogs {
                         : CompletableFuture.failedStage(failure));
     }
 
+    /**
+     * Adds a log of this process to those that a participant asks. Another service may have its name, or still be
+     * unnamed. The mark then tells the logs apart.
+     */
+    public static void addOwn(Map<String, InquiryEndpoint> logs, String name, InquiryEndpoint own) {
+        logs.replaceAll((known, other) -> known.equals(name) || known.equals(UNNAMED)
+                ? inquiry -> (hasMark(inquiry.origin()) ? either(own, other) : other).ask(inquiry)
+                : other);
+        logs.putIfAbsent(name, own);
+    }
+
     /** Asks all at once, so that a silent log does not delay the answer. */
     private static CompletionStage<InquiryReply> askAll(Map<String, InquiryEndpoint> logs, Inquiry inquiry) {
         CompletableFuture<InquiryReply> answer = new CompletableFuture<>();

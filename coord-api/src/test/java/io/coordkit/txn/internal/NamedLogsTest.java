@@ -10,6 +10,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,17 @@ class NamedLogsTest {
     void aLogThatIsStillUnnamed_isPassedOver_onlyIfItRefusesTheMark() {
         assertThat(ask(Map.of("default", FOREIGN, "shop", OWN))).isCompletedWithValue(CONFIRM);
         assertThat(ask(Map.of("default", DOWN, "shop", OWN))).isCompletedExceptionally();
+    }
+
+    @Test
+    void theOwnLog_answersForItsEarlierWork_besideAnotherServiceWithoutAName() {
+        Map<String, InquiryEndpoint> logs = new HashMap<>(Map.of("default", DOWN));
+        NamedLogs.addOwn(logs, "shop", OWN);
+        assertThat(ask(logs)).isCompletedWithValue(CONFIRM);
+
+        TxnOrigin unmarked = origin("default", "c/1");
+        assertThat(NamedLogs.find(logs, unmarked).orElseThrow().ask(new Inquiry("g", "1", unmarked)))
+                .isCompletedExceptionally();
     }
 
     @Test

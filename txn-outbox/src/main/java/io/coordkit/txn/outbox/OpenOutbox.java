@@ -5,6 +5,7 @@ import io.coordkit.id.Uuids;
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
@@ -16,6 +17,7 @@ import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +38,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     private final OutboxTables tables;
     private final OutboxSql sql;
     private final SenderParts parts;
+    private final ServiceClaims claims;
     private final OutboxTransactions transactions;
     private final Duration retention;
     private final Runnable afterClose;
@@ -49,12 +52,14 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
             OutboxTables tables,
             SqlExecutor executor,
             SenderParts parts,
+            ServiceClaims claims,
             OutboxTransactions transactions,
             Duration retention,
             Runnable afterClose) {
         this.tables = tables;
         this.sql = OutboxSql.of(tables);
         this.parts = parts;
+        this.claims = claims;
         this.transactions = transactions;
         this.retention = retention;
         this.afterClose = afterClose;
@@ -143,6 +148,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         MessageSender sender = new MessageSender(MessageLimits.name("destination", name), destination, parts);
         parts.framework().requireSynchronous("Destination '" + name + "'", destination, Destination.class);
         requireOpen();
+        claims.claim(List.of(name));
         if (senders.putIfAbsent(name, sender) != null) {
             throw new IllegalStateException("The outbox already has a destination '" + name + "'");
         }

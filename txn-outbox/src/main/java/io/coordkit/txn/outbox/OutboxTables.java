@@ -4,6 +4,8 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import java.sql.SQLException;
 
 /** The tables of an outbox and its inboxes. */
@@ -13,16 +15,23 @@ record OutboxTables(
         QualifiedTable messages,
         QualifiedTable keys,
         QualifiedTable skipped,
-        QualifiedTable inbox) {
+        QualifiedTable inbox,
+        ServiceClaims.Part claims) {
 
     /** Creates the tables that do not exist, and checks all. For a tool, it only finds them. */
     static OutboxTables ensure(Statements sql, TableCatalog tables) throws SQLException {
+        TableState messages = tables.open(sql, "coordkit_outbox", OutboxTables.class);
         return new OutboxTables(
                 sql.dialect(),
                 sql.dialect().traits(sql).isGalera(),
-                tables.ensure(sql, "coordkit_outbox", OutboxTables.class),
+                messages.table(),
                 tables.ensure(sql, "coordkit_outbox_key", OutboxTables.class),
                 tables.ensure(sql, "coordkit_outbox_skipped", OutboxTables.class),
-                tables.ensure(sql, "coordkit_inbox", OutboxTables.class));
+                tables.ensure(sql, "coordkit_inbox", OutboxTables.class),
+                new ServiceClaims.Part(
+                        "destination",
+                        "coordkit.outbox.other-services",
+                        tables.beside(messages.table()).open(sql, "coordkit_outbox_claim", OutboxTables.class),
+                        messages.hasOriginMark()));
     }
 }

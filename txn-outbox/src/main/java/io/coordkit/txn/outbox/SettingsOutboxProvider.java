@@ -2,9 +2,11 @@ package io.coordkit.txn.outbox;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.OutboxSetting;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.jdbc.internal.DatabaseSetting;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Outbox;
@@ -39,6 +41,7 @@ public final class SettingsOutboxProvider implements OutboxProvider, PartProvide
             Duration callTimeout = settings.duration("call-timeout").orElse(SqlOutbox.Builder.CALL_TIMEOUT);
             SqlOutbox.Builder builder = SqlOutbox.builder(
                             DATABASE.open(settings.requireText("database"), settings, CONNECTIONS, opened))
+                    .service(ServiceClaims.Service.of(settings, OutboxSetting.OTHER_SERVICES))
                     .observer(observer)
                     .callTimeout(callTimeout);
             settings.text("schema").ifPresent(builder::schema);

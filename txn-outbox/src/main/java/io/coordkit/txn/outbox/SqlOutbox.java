@@ -7,6 +7,7 @@ import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
@@ -26,8 +27,9 @@ import javax.sql.DataSource;
  * Opens an {@link Outbox} in PostgreSQL, MySQL, MariaDB or H2. Use the database that contains the application's own
  * data. Each destination uses one connection at a time, and more only to read messages above 4 KiB.
  *
- * <p>The tables {@code coordkit_outbox}, {@code coordkit_outbox_key}, {@code coordkit_outbox_skipped} and
- * {@code coordkit_inbox} are created unless they exist. Their scripts are resources in this package.
+ * <p>The tables {@code coordkit_outbox}, {@code coordkit_outbox_key}, {@code coordkit_outbox_skipped},
+ * {@code coordkit_outbox_claim} and {@code coordkit_inbox} are created unless they exist.
+ * Their scripts are resources in this package.
  *
  * <p>{@link io.coordkit.Coordkit#open} reads these settings below {@code coordkit.outbox}:
  *
@@ -64,6 +66,7 @@ public final class SqlOutbox {
 
         private final DataSource source;
         private Optional<String> schema = Optional.empty();
+        private ServiceClaims.Service service = ServiceClaims.Service.UNNAMED;
         private CoordObserver observer = CoordObserver.NONE;
         private Duration pollInterval = Duration.ofMillis(500);
         private Duration lease = Duration.ofSeconds(30);
@@ -75,6 +78,11 @@ public final class SqlOutbox {
 
         private Builder(DataSource source) {
             this.source = source;
+        }
+
+        Builder service(ServiceClaims.Service owner) {
+            service = owner;
+            return this;
         }
 
         /** Sets the schema of the tables. By default, they are where a connection of the data source finds them. */
@@ -195,7 +203,9 @@ public final class SqlOutbox {
                     new CrashSuspects());
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
-            OpenOutbox outbox = new OpenOutbox(tables, executor, parts, transactions, inboxRetention, () -> {
+            ServiceClaims claims = new ServiceClaims(tables.claims(), service, executor, client.threads(), lease);
+            OpenOutbox outbox = new OpenOutbox(tables, executor, parts, claims, transactions, inboxRetention, () -> {
+                claims.close();
                 work.release();
                 executor.release();
                 afterClose.run();

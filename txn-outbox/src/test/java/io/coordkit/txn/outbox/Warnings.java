@@ -8,12 +8,17 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
-/** Collects the warnings about deliveries until it is closed. */
+/** Collects the warnings of one class until it is closed. */
 final class Warnings implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final Logger log = Logger.getLogger(DestinationCalls.class.getName());
+    private final Logger log;
 
     Warnings() {
+        this(DestinationCalls.class);
+    }
+
+    Warnings(Class<?> source) {
+        log = Logger.getLogger(source.getName());
         log.setLevel(Level.WARNING);
         log.setFilter(line -> !lines.add(line.getMessage()));
     }

@@ -6,6 +6,8 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
@@ -23,6 +25,7 @@ record SagaStore(
         SagaTable sagas,
         SagaQueues queues,
         ProcessTable processes,
+        ServiceClaims.Part claims,
         QualifiedTable table) {
     static final String DATABASE = "The database of the sagas";
 
@@ -35,7 +38,8 @@ record SagaStore(
         SqlClient client = new SqlClient(source, DATABASE, context);
         SqlClient.Start<SagaStore> start = (sql, tables) -> {
             TableCatalog.requireEmptyTexts(sql);
-            QualifiedTable sagas = tables.ensure(sql, SagaTable.NAME, SqlSagas.class);
+            TableState found = tables.open(sql, SagaTable.NAME, SqlSagas.class);
+            QualifiedTable sagas = found.table();
             return new SagaStore(
                     client,
                     client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE),
@@ -43,6 +47,11 @@ record SagaStore(
                     new SagaTable(sql, sagas),
                     new SagaQueues(sql.dialect(), sagas),
                     new ProcessTable(sql.dialect(), tables.ensure(sql, ProcessTable.NAME, SqlSagas.class)),
+                    new ServiceClaims.Part(
+                            "saga",
+                            "coordkit.sagas.other-services",
+                            tables.beside(sagas).open(sql, "coordkit_saga_claim", SqlSagas.class),
+                            found.hasOriginMark()),
                     sagas);
         };
         return creates ? client.start(schema, start) : client.inspect(schema, start);

@@ -2,9 +2,11 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SagaSetting;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.jdbc.internal.DatabaseSetting;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.Sagas;
@@ -48,6 +50,7 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
         Duration callTimeout = settings.duration("call-timeout").orElse(SqlSagas.DEFAULT_CALL_TIMEOUT);
         SqlSagas.Builder builder = database(
                         settings, threads.orElse(SqlSagas.DEFAULT_THREADS) + OTHER_CONNECTIONS, opened)
+                .service(ServiceClaims.Service.of(settings, SagaSetting.OTHER_SERVICES))
                 .observer(observer);
         try {
             RetrySchedule retry = SqlSagas.DEFAULT_RETRY;

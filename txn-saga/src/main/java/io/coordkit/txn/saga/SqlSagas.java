@@ -4,6 +4,7 @@ import io.coordkit.Coordkit;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;
@@ -18,7 +19,8 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Runs {@link Sagas} on PostgreSQL, MySQL, MariaDB or H2. The tables {@code coordkit_saga} and
+ * Runs {@link Sagas} on PostgreSQL, MySQL, MariaDB or H2. The tables {@code coordkit_saga},
+ * {@code coordkit_saga_claim} and
  * {@code coordkit_saga_process} are created if they do not exist. Processes that share a backlog choose at random among
  * its oldest sagas.
  *
@@ -54,6 +56,7 @@ public final class SqlSagas {
         private final DataSource source;
         private final Map<String, SagaEndpoint> participants = new LinkedHashMap<>();
         private Optional<String> schema = Optional.empty();
+        private ServiceClaims.Service service = ServiceClaims.Service.UNNAMED;
         private CoordObserver observer = CoordObserver.NONE;
         private Duration lease = Duration.ofSeconds(15);
         private Duration pollInterval = SECOND;
@@ -66,6 +69,11 @@ public final class SqlSagas {
 
         private Builder(DataSource source) {
             this.source = source;
+        }
+
+        Builder service(ServiceClaims.Service owner) {
+            service = owner;
+            return this;
         }
 
         /** Sets the schema of the tables. By default, it is that of the connections. */
@@ -171,7 +179,15 @@ public final class SqlSagas {
                     context.framework());
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
-            return new StandardSagas(engine, afterClose);
+            return new StandardSagas(
+                    engine,
+                    new ServiceClaims(
+                            store.claims(),
+                            service,
+                            store.executor(),
+                            store.client().threads(),
+                            lease),
+                    afterClose);
         }
 
         /**

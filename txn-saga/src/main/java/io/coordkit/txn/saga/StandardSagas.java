@@ -3,6 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
@@ -21,11 +22,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Registers definitions and starts sagas. Thread-safe. */
 final class StandardSagas implements Sagas, WorkGate.Owner {
     private final SagaEngine engine;
+    private final ServiceClaims claims;
     private final CallerTransactions transactions;
     private final Runnable afterClose;
 
@@ -34,8 +37,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
 
     private final ReentrantLock registration = new ReentrantLock();
 
-    StandardSagas(SagaEngine engine, Runnable afterClose) {
+    StandardSagas(SagaEngine engine, ServiceClaims claims, Runnable afterClose) {
         this.engine = engine;
+        this.claims = claims;
         this.transactions = new CallerTransactions(engine.runner, engine.store.dialect());
         this.afterClose = afterClose;
     }
@@ -57,6 +61,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
                             saga + " is already registered with another definition. Give the new one another version");
                 }
             }
+            claims.claim(Stream.of(definitions).map(Saga::name).toList());
             engine.renew(List.copyOf(added.values()));
             registered.putAll(added);
         } finally {
@@ -187,6 +192,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public void close() {
         if (engine.close()) {
+            claims.close();
             afterClose.run();
         }
     }

@@ -30,23 +30,26 @@ final class InquiryLogs implements AutoCloseable {
     /** Returns the logs of the starter's coordinators, and those of the properties, by their names. */
     Map<String, InquiryEndpoint> open(PartSettings settings) {
         Map<String, InquiryEndpoint> logs = new HashMap<>();
-        if (beans.containsBean(BeanNames.TCC)) {
-            logs.put(
-                    settings.home("tcc"),
-                    beans.getBean(BeanNames.TCC, Tcc.class).inquiries());
-        }
+        boolean hasTcc = beans.containsBean(BeanNames.TCC);
         settings.askedLogs().forEach((name, log) -> {
-            if (logs.putIfAbsent(TxnNames.home(name), Peer.log(log, opened)) != null) {
+            if (hasTcc && name.equals(settings.home("tcc"))) {
                 throw new ConfigurationException(PREFIX + name + " has the name of this application's own log,"
                         + " which participants ask anyway. Remove these properties, or give each log a name of"
                         + " its own by coordkit.tcc.home");
             }
+            logs.put(TxnNames.home(name), Peer.log(log, opened));
         });
+        if (hasTcc) {
+            NamedLogs.addOwn(
+                    logs,
+                    settings.home("tcc"),
+                    beans.getBean(BeanNames.TCC, Tcc.class).inquiries());
+        }
         if (beans.containsBean(BeanNames.TWO_PHASE)) {
-            logs.merge(
+            NamedLogs.addOwn(
+                    logs,
                     settings.home("two-phase"),
-                    beans.getBean(BeanNames.TWO_PHASE, TwoPhase.class).inquiries(),
-                    (other, own) -> NamedLogs.either(own, other));
+                    beans.getBean(BeanNames.TWO_PHASE, TwoPhase.class).inquiries());
         }
         if (logs.isEmpty()) {
             throw new ConfigurationException("The application has participants, but no transaction log that they can"

@@ -1,0 +1,147 @@
+package io.coordkit.txn.outbox;
+
+import static io.coordkit.testkit.Patiently.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.ConfigurationException;
+import io.coordkit.jdbc.internal.ServiceClaims;
+import io.coordkit.jdbc.internal.ServiceClaims.Others;
+import io.coordkit.outbox.Outbox;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Several services have destinations on the same tables. */
+class ServiceClaimsTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final Deque<Runnable> opened = new ArrayDeque<>();
+    private final Warnings warnings = new Warnings(ServiceClaims.class);
+    private Duration lease = LONG;
+
+    @AfterEach
+    void close() {
+        opened.forEach(Runnable::run);
+        warnings.close();
+    }
+
+    private HikariDataSource pool(String url) {
+        HikariDataSource pool = Database.pool(url, config -> {});
+        opened.push(pool::close);
+        return pool;
+    }
+
+    private Outbox open(DataSource pool, String service, Others... others) {
+        Outbox outbox = SqlOutbox.builder(pool)
+                .lease(lease)
+                .service(new ServiceClaims.Service(
+                        Optional.of(service), Stream.of(others).findFirst()))
+                .open();
+        opened.push(outbox::close);
+        return outbox;
+    }
+
+    private static boolean gets(Outbox outbox, String destination) {
+        try {
+            outbox.deliverTo(destination, message -> {});
+            return true;
+        } catch (ConfigurationException e) {
+            assertThat(e)
+                    .hasMessageContainingAll("destination '" + destination + "'", "coordkit.outbox.other-services");
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyTheSameDestinationUnderAnotherName_isRefused_untilTheLastProcessCloses(Database database) {
+        DataSource pool = pool(database.create());
+        List<Outbox> shops = List.of(open(pool, "shop"), open(pool, "shop"));
+        Outbox billing = open(pool, "billing");
+        assertThat(shops).allMatch(shop -> gets(shop, "mail"));
+        assertThat(gets(open(pool, "default", Others.REFUSE), "mail")).isTrue();
+        assertThat(gets(billing, "Mail")).isTrue();
+
+        shops.get(0).close();
+        assertThat(gets(billing, "mail")).isFalse();
+        shops.get(1).close();
+        assertThat(gets(billing, "mail")).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void ofTwoServicesThatStartTogether_oneGetsTheDestination(Database database) {
+        DataSource pool = pool(database.create());
+        Outbox shop = open(pool, "shop");
+        Outbox billing = open(pool, "billing");
+        for (String name : List.of("mail", "post", "fax")) {
+            CompletableFuture<Boolean> other = CompletableFuture.supplyAsync(() -> gets(shop, name));
+            assertThat(gets(billing, name)).isNotEqualTo(other.join());
+        }
+    }
+
+    @Test
+    void aClaim_isRenewed_andExpiresWithItsProcess() {
+        lease = Duration.ofSeconds(1);
+        HikariDataSource dying = pool(Database.POSTGRESQL.create());
+        DataSource pool = pool(dying.getJdbcUrl());
+        gets(open(dying, "shop"), "mail");
+        String end = "SELECT MAX(until_ms) FROM coordkit_outbox_claim";
+        long first = Database.run(pool, end);
+        await("a renewal", LONG, () -> Database.run(pool, end) > first);
+
+        dying.close();
+        Outbox billing = open(pool, "billing");
+        await("the end of the claim", LONG, () -> gets(billing, "mail"));
+
+        // As after an outage of billing, during which the shop has started.
+        Database.run(
+                pool,
+                "UPDATE coordkit_outbox_claim SET owner = 'other', service = 'shop', until_ms = 9e15 WHERE service = 'billing'");
+        warnings.await("'billing' and 'shop'");
+    }
+
+    @Test
+    void servicesThatShare_stillKeepOthersAway() {
+        DataSource pool = pool(Database.H2.create());
+        assertThat(List.of("api", "worker")).allMatch(name -> gets(open(pool, name, Others.SHARE), "mail"));
+        assertThat(gets(open(pool, "billing"), "mail")).isFalse();
+    }
+
+    @Test
+    void onTheTablesOfARelease_aCollisionWarns_unlessTheSettingRefuses() {
+        DataSource pool = pool(Database.H2.create());
+        Database.run(pool, "RUNSCRIPT FROM 'classpath:/io/coordkit/txn/outbox/coordkit_outbox-h2.sql'");
+        assertThat(List.of("api", "worker")).allMatch(name -> gets(open(pool, name), "mail"));
+        warnings.await("'worker' and 'api'", "destination 'mail'");
+        assertThat(gets(open(pool, "billing", Others.REFUSE), "mail")).isFalse();
+    }
+
+    @Test
+    void withoutTheTable_aServiceStartsAndWarns_unlessTheSettingRefuses() {
+        HikariDataSource owner = pool(Database.H2.create());
+        open(owner, "shop").close();
+        Database.run(
+                owner,
+                "DROP TABLE coordkit_outbox_claim; CREATE USER app PASSWORD '';"
+                        + " GRANT SELECT, INSERT, UPDATE, DELETE ON SCHEMA public TO app");
+        DataSource pool = pool(owner.getJdbcUrl().replaceFirst(";.*", ";USER=app"));
+
+        assertThat(gets(open(pool, "shop"), "mail")).isTrue();
+        warnings.await("cannot check", "R__coordkit_txn_outbox_002.sql");
+        assertThatThrownBy(() -> open(pool, "shop", Others.REFUSE).deliverTo("mail", message -> {}))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("R__coordkit_txn_outbox_002.sql");
+    }
+}
