@@ -3,6 +3,8 @@ package io.coordkit.lock;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.LockSetting;
+import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.VersionConflict;
@@ -18,7 +20,6 @@ import org.slf4j.LoggerFactory;
 /** Creates lock clients. */
 public final class Locks {
     private static final Logger log = LoggerFactory.getLogger(Locks.class);
-    private static final int MAX_HAND_OVERS = 1023;
     private static final String MODULES =
             "lock-redis, lock-redlock, lock-etcd, lock-zookeeper, lock-sql and coord-memory";
 
@@ -60,14 +61,15 @@ public final class Locks {
                         provider -> provider.using(client.get(), settings),
                         MODULES)
                 : byUri(uri, settings);
-        LockOptions options = options(settings);
-        Set<LockGuarantee> required = Set.copyOf(settings.choices("require", LockGuarantee.class));
+        LockOptions options = new LockOptions(
+                LockSetting.TTL.get(settings), LockSetting.HAND_OVERS.get(settings), LockSetting.FAIR.get(settings));
+        Set<LockGuarantee> required = Set.copyOf(settings.choices(LockSetting.REQUIRE.name(), LockGuarantee.class));
         Supplier<LockBackend> checked = () -> {
-            LockBackend opened = checked(VersionConflict.explaining(store), options, required);
+            LockBackend opened = checked(VersionConflict.explaining(store), options, required, settings);
             settings.context().usesStore(uri, settings, "");
             return opened;
         };
-        boolean lazy = settings.flag("lazy").orElse(false);
+        boolean lazy = LockSetting.LAZY.get(settings);
         LockBackend backend;
         try {
             backend = checked.get();
@@ -94,25 +96,15 @@ public final class Locks {
         return () -> store.provider().open(store.text(), settings);
     }
 
-    private static LockOptions options(Settings settings) {
-        LockOptions options = LockOptions.DEFAULTS;
-        try {
-            return new LockOptions(
-                    settings.duration("ttl").orElse(options.ttl()),
-                    settings.number("hand-overs", 0, MAX_HAND_OVERS)
-                            .map(Long::intValue)
-                            .orElse(options.handOvers()),
-                    settings.flag("fair").orElse(options.fair()));
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException("Lock " + e.getMessage(), e);
-        }
-    }
-
     /** Returns the backend if it gives these guarantees. Otherwise, closes it and throws an exception. */
-    private static LockBackend checked(LockBackend backend, LockOptions options, Set<LockGuarantee> required) {
+    private static LockBackend checked(
+            LockBackend backend, LockOptions options, Set<LockGuarantee> required, Settings settings) {
         try {
-            backend.guarantees().require(required);
-            requireFair(backend, options);
+            Setting.naming(settings, LockSetting.REQUIRE.name(), () -> {
+                backend.guarantees().require(required);
+                return backend;
+            });
+            requireFair(backend, options, LockSetting.FAIR.key(settings));
             return backend;
         } catch (ConfigurationException e) {
             backend.close();
@@ -120,10 +112,10 @@ public final class Locks {
         }
     }
 
-    private static void requireFair(LockBackend backend, LockOptions options) {
+    private static void requireFair(LockBackend backend, LockOptions options, String key) {
         LockGuarantees guarantees = backend.guarantees();
         if (options.fair() && !guarantees.has(LockGuarantee.FAIR)) {
-            throw new ConfigurationException("fair is true, but lock backend '" + guarantees.backend()
+            throw new ConfigurationException(key + " is true, but lock backend '" + guarantees.backend()
                     + "' does not guarantee FAIR; it guarantees "
                     + guarantees.promised().keySet() + ". Set fair to false, or choose a backend that guarantees it");
         }
@@ -139,7 +131,7 @@ public final class Locks {
     public static LockClient on(LockBackend backend, LockOptions options, LockRuntime runtime) {
         try {
             ModuleVersions.requireOneVersion();
-            requireFair(backend, options);
+            requireFair(backend, options, "fair");
         } catch (ConfigurationException e) {
             runtime.close();
             backend.close();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,10 @@ public record Setting<T extends Comparable<T>>(
         return reader.apply(settings, name).map(value -> inRange(settings, value));
     }
 
-    /** As {@link #find(Settings)}, with a function that may refuse the value by an {@link IllegalArgumentException}. */
-    public <R> Optional<R> find(Settings settings, Function<T, R> convert) {
+    /** As {@link #get(Settings)}, with a function that may refuse the value by an {@link IllegalArgumentException}. */
+    public <R> R convert(Settings settings, Function<T, R> convert) {
         try {
-            return find(settings).map(convert);
+            return convert.apply(get(settings));
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(key(settings) + ": " + e.getMessage(), e);
         }
@@ -50,6 +51,30 @@ public record Setting<T extends Comparable<T>>(
             settings.requireText(name);
         }
         return find(settings).orElseGet(() -> inRange(settings, byDefault()));
+    }
+
+    /** Opens what the value names. A refusal that names no setting of this part gets the key of this one. */
+    public <R> R open(Settings settings, Function<T, R> opener) {
+        return naming(settings, name, () -> opener.apply(get(settings)));
+    }
+
+    /** As {@link #open}, for any key of the settings. */
+    public static <R> R naming(Settings settings, String key, Supplier<R> step) {
+        try {
+            return step.get();
+        } catch (ConfigurationException e) {
+            if (String.valueOf(e.getMessage()).contains(settings.fullKey(""))) {
+                throw e;
+            }
+            String message = e.getMessage() + " (see " + settings.fullKey(key) + ")";
+            Throwable cause = e.getCause();
+            throw cause == null ? new ConfigurationException(message) : new ConfigurationException(message, cause);
+        }
+    }
+
+    /** Returns this setting, or the one with its other name if only that is set. */
+    public Setting<T> orAlias(Settings settings, Setting<T> alias) {
+        return find(settings).isEmpty() && alias.find(settings).isPresent() ? alias : this;
     }
 
     /** Returns the constant that the value names, or else the default. */

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,13 @@ public final class SettingTable {
     /** Returns the settings by their full keys, in which {@code <tag>} and {@code <name>} stand for chosen names. */
     public Map<String, Setting<?>> rows() {
         return Collections.unmodifiableMap(rows);
+    }
+
+    /** Returns the first word of each key, after the beginning that all of them have. */
+    public Set<String> names() {
+        return rows.keySet().stream()
+                .map(key -> key.substring(prefix.length()).split("\\.", 2)[0])
+                .collect(Collectors.toSet());
     }
 
     /** Returns the full key of one of this table's settings. */

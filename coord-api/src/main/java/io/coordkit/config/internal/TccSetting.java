@@ -41,7 +41,10 @@ public final class TccSetting {
             .help("Your own HTTP client, with its own settings for TLS");
     public static final Setting<Duration> LEASE = TABLE.duration("lease", "10s", "100ms", "1h")
             .help("The time from a dead coordinator's last renewal until others complete its transactions");
-    /** At least the longest timeout of a transaction. */
+    /**
+     * The lower limit is the longest timeout of a transaction. It may run again with the same global id (gid) for that
+     * long, and must then get its first outcome.
+     */
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "7d", "1h", null)
             .help("How long the log keeps finished transactions. The participants' `retention` must be longer.");
 

@@ -2,6 +2,7 @@ package io.coordkit.id.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
@@ -42,7 +43,7 @@ public final class IdViews {
      */
     public static IdView open(String tag, Settings settings) {
         IdTags.require(tag);
-        String type = settings.requireText("type");
+        String type = CommonSetting.ID_TYPE.get(settings);
         for (IdGeneratorProvider provider : ServiceLoader.load(IdGeneratorProvider.class)) {
             if (provider instanceof Provider views
                     && SpellingSuggestion.plain(provider.type()).equals(SpellingSuggestion.plain(type))) {

@@ -2,6 +2,8 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
@@ -16,9 +18,12 @@ final class MovedIds {
 
     static void refuseRepeats(String tag, PartSettings settings) {
         Settings ids = settings.of("ids." + tag);
-        String store = ids.text("store").or(() -> ids.text("jdbc-url")).orElse(PartSettings.DATABASE);
-        if (!SpellingSuggestion.plain(ids.requireText("type")).equals(IdView.SEGMENT)
-                || ids.text("floor").orElse(store).equals(PartSettings.DATABASE)) {
+        String store = SegmentSetting.STORE
+                .find(ids)
+                .or(() -> SegmentSetting.JDBC_URL.find(ids))
+                .orElse(PartSettings.DATABASE);
+        if (!SpellingSuggestion.plain(CommonSetting.ID_TYPE.get(ids)).equals(IdView.SEGMENT)
+                || SegmentSetting.FLOOR.find(ids).orElse(store).equals(PartSettings.DATABASE)) {
             return;
         }
         long before;

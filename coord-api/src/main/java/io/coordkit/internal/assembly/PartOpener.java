@@ -2,6 +2,8 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.LockSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
@@ -138,7 +140,7 @@ public record PartOpener(PartSettings settings) {
         PartProvider<?> provider = provider(key);
         Settings own = settings.of(key.name());
         if (key.type() == IdGenerator.class) {
-            own.requireText("type");
+            CommonSetting.ID_TYPE.get(own);
         }
         Deque<Runnable> opened = new ConcurrentLinkedDeque<>();
         return PartProvider.orClose(opened, () -> {
@@ -160,7 +162,7 @@ public record PartOpener(PartSettings settings) {
             case "tcc" -> provider(TccProvider.class, "TCC", "txn-tcc", found -> found::open);
             default -> {
                 IdGeneratorProvider found =
-                        generatorProvider(key.tag(), settings.of(key.name()).requireText("type"));
+                        generatorProvider(key.tag(), CommonSetting.ID_TYPE.get(settings.of(key.name())));
                 yield found instanceof PartProvider.OfIds ours
                         ? ours.forTag(key.tag())
                         : new OneStepProvider((own, observer) -> found.begin(key.tag(), own, observer));
@@ -170,7 +172,7 @@ public record PartOpener(PartSettings settings) {
 
     /** A lock client takes nothing until a lock is requested. */
     private static Supplier<LockClient> prepareLocks(Settings own, CoordObserver observer, Deque<Runnable> opened) {
-        LockClient locks = Locks.open(own.requireText("uri"), own, observer);
+        LockClient locks = LockSetting.URI.open(own, uri -> Locks.open(uri, own, observer));
         opened.push(locks::close);
         return () -> locks;
     }

@@ -3,11 +3,12 @@ package io.coordkit.internal.assembly;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.ParticipantSetting;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.txn.internal.NamedLogs;
-import io.coordkit.txn.spi.TxnNames;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,8 +42,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
         shared(all);
         serviceName(all);
         all.refuseUnread();
-        all.below("participants")
-                .refuseNamesOtherThan(Set.of("threads", "reservation-ttl", "retention", "schema", "logs"));
+        all.below("participants").refuseNamesOtherThan(ParticipantSetting.TABLE.names());
     }
 
     /** Whether the user has set something below this beginning of a key, such as {@code locks}. */
@@ -65,14 +65,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
             throw new ConfigurationException(
                     "The name is '" + service.name + "', but coordkit.name is '" + set.get() + "'. Remove one of them");
         }
-        try {
-            return Optional.ofNullable(service.name)
-                    .or(() -> set.map(TxnNames::home))
-                    .filter(name -> !name.equals(NamedLogs.UNNAMED));
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(
-                    "coordkit.name must be 1 to 64 printable ASCII characters without spaces", e);
-        }
+        return Optional.ofNullable(service.name).or(() -> set).filter(name -> !name.equals(NamedLogs.UNNAMED));
     }
 
     /** Returns the name by which participants know the log of {@code tcc} or {@code two-phase}. */
@@ -129,7 +122,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
     /** Returns the key that names a part's durable store, followed by its alternatives. */
     private static List<String> keysOfStore(String part, Settings own) {
         return switch (part.startsWith("ids.")
-                ? SpellingSuggestion.plain(own.text("type").orElse(IdView.SEGMENT))
+                ? SpellingSuggestion.plain(CommonSetting.ID_TYPE.find(own).orElse(IdView.SEGMENT))
                 : part) {
             case "locks" -> List.of("uri");
             case "tcc", "two-phase" -> List.of("log", "jdbc-url");
@@ -142,7 +135,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
 
     /** Redis can lose data, so it needs a durable store below it. */
     private static boolean isRedis(Settings ids) {
-        String store = ids.text("store").orElse("");
+        String store = SegmentSetting.STORE.find(ids).orElse("");
         return ids.client(store)
                 .map(client ->
                         client.getClass().getName().toLowerCase(Locale.ROOT).contains("redis"))
@@ -152,7 +145,9 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
     /** Returns the defaults that all parts get. */
     private static Map<String, String> shared(Settings all) {
         Map<String, String> shared = new HashMap<>();
-        all.text("schema").ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
+        CommonSetting.SCHEMA
+                .find(all)
+                .ifPresent(schema -> shared.putAll(Map.of("schema", schema, "worker-schema", schema)));
         KeyPrefix.of(all, "")
                 .name()
                 .ifPresent(prefix -> shared.putAll(Map.of("key-prefix", prefix, "worker-key-prefix", prefix)));

@@ -2,7 +2,10 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.ParticipantSetting;
+import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreUri;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -37,9 +40,26 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         Map<String, Peer> peers = declared(part.context(), endpoints);
         for (String name : addresses.names()) {
             String url = addresses.requireText(name);
-            peers.putIfAbsent(name, new Peer(name, url, addresses.client(url).orElse(null), endpoints));
+            peers.putIfAbsent(
+                    name,
+                    new Peer(
+                            name,
+                            url,
+                            Setting.naming(addresses, name, () -> addresses.client(url))
+                                    .orElse(null),
+                            endpoints));
         }
-        peers.values().forEach(open);
+        // A peer from the code has no key that a refusal could name.
+        peers.forEach((name, peer) -> {
+            if (addresses.names().contains(name)) {
+                Setting.naming(part, kind + "." + name, () -> {
+                    open.accept(peer);
+                    return peer;
+                });
+            } else {
+                open.accept(peer);
+            }
+        });
         addresses.refuseUnread();
         endpoints.refuseUnread();
     }
@@ -90,7 +110,7 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
             }
         });
         remotes.forEach((name, remote) -> {
-            if (endpoints.text("secret").isPresent()) {
+            if (TccSetting.SECRET.find(endpoints).isPresent()) {
                 throw new ConfigurationException(endpoints.fullKey("secret") + " is set, but '" + name
                         + "' has an access of its own. Remove the setting, and give each service its access in code");
             }
@@ -136,8 +156,13 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
      * @param opened gets the task that closes it
      */
     public static InquiryEndpoint log(Settings log, Deque<Runnable> opened) {
+        return Setting.naming(log, ParticipantSetting.LOG_URL.name(), () -> openLog(log, opened));
+    }
+
+    private static InquiryEndpoint openLog(Settings log, Deque<Runnable> opened) {
         String key = log.fullKey("url");
-        String url = log.text("url")
+        String url = ParticipantSetting.LOG_URL
+                .find(log)
                 .orElseThrow(() ->
                         new ConfigurationException(key + " is missing. Set it to the URL of the calling service"));
         Optional<Object> client = log.client(url);

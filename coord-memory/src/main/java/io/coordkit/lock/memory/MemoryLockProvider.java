@@ -2,6 +2,8 @@ package io.coordkit.lock.memory;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.Setting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -40,13 +42,16 @@ public final class MemoryLockProvider implements LockBackendProvider {
         if (!uri.isOpaque() || name.isBlank() || uri.getFragment() != null) {
             throw new ConfigurationException("Memory URI must look like memory:NAME, was '" + uri + "'");
         }
-        Path eraFile = settings.text("era-file")
+        Path eraFile = StoreSetting.ERA_FILE
+                .find(settings)
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .orElse(null);
         if (settings.context().isCheck()) {
             return start(name, null).backend(); // the file counts real starts only
         }
-        Shared shared = STORES.computeIfAbsent(name, key -> new Shared(start(key, eraFile), eraFile));
+        String eraKey = StoreSetting.ERA_FILE.name();
+        Shared shared = STORES.computeIfAbsent(
+                name, key -> new Shared(Setting.naming(settings, eraKey, () -> start(key, eraFile)), eraFile));
         if (!Objects.equals(shared.eraFile(), eraFile)) {
             throw new ConfigurationException("Lock store memory:" + name + " is already open "
                     + describe(shared.eraFile()) + ", so it cannot be opened " + describe(eraFile));

@@ -20,7 +20,6 @@ import java.time.Duration;
  *     exception
  */
 public record SegmentOptions(SegmentMode mode, Duration runway, int maxStep, Duration patience) {
-    static final int MAX_STEP = 1_000_000_000;
 
     /** The default options. */
     public static final SegmentOptions DEFAULTS = of(Settings.NONE);

@@ -2,6 +2,8 @@ package io.coordkit.id.segment;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
+import io.coordkit.config.internal.Setting;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
@@ -45,9 +47,9 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
     public PartProvider<IdGenerator> forTag(String tag) {
         return (settings, observer, opened) -> explained(tag, () -> {
             IdTags.require(tag);
-            SegmentOptions options = options(settings);
-            Optional<Integer> digits = digits(settings);
-            ZoneId zone = zone(settings.text("zone").orElse("UTC"));
+            SegmentOptions options = SegmentOptions.of(settings);
+            Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
+            ZoneId zone = SegmentSetting.ZONE.convert(settings, SegmentProvider::zone);
             RangeAllocator allocator = allocator(settings, digits);
             opened.push(allocator::close);
             Segments segments = Segments.over(allocator, options, observer);
@@ -69,7 +71,7 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
     /** For Coordkit's tools. Not for applications: this method may change in any release. */
     @Override
     public IdView view(String tag, Settings settings) {
-        Optional<Integer> digits = digits(settings);
+        Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
         LazyStoreConnection<RangeAllocator> store =
                 new LazyStoreConnection<>(() -> allocator(settings, digits), RangeAllocator::close);
         Function<String, IdView> viewOf =
@@ -77,7 +79,7 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
         if (digits.isEmpty()) {
             return viewOf.apply(tag);
         }
-        ZoneId zone = zone(settings.text("zone").orElse("UTC"));
+        ZoneId zone = SegmentSetting.ZONE.convert(settings, SegmentProvider::zone);
         return new DailyView(
                 tag,
                 DailyIds.powerOfTen(digits.get()),
@@ -85,17 +87,11 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
                 store::close);
     }
 
-    private static Optional<Integer> digits(Settings settings) {
-        return settings.number("daily-digits", 1, Segments.MAX_DIGITS).map(Long::intValue);
-    }
-
     private static RangeAllocator allocator(Settings settings, Optional<Integer> digits) {
-        String store = settings.text("store")
-                .or(() -> settings.text("jdbc-url"))
-                .orElseGet(() -> settings.requireText("store"));
+        Setting<String> store = SegmentSetting.STORE.orAlias(settings, SegmentSetting.JDBC_URL);
         Settings ofStore =
                 digits.map(count -> settings.withDefaults(sizesOfADay(count))).orElse(settings);
-        return RangeAllocators.open(store, ofStore);
+        return store.open(settings, uri -> RangeAllocators.open(uri, ofStore));
     }
 
     /**
@@ -105,17 +101,6 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
     private static Map<String, String> sizesOfADay(int digits) {
         String share = Integer.toString(Segments.shareOfADay(digits));
         return Map.of("step", share, "reserve", share, "floor.step", share);
-    }
-
-    private static SegmentOptions options(Settings settings) {
-        SegmentOptions options = SegmentOptions.DEFAULTS;
-        return new SegmentOptions(
-                settings.choice("mode", SegmentMode.class).orElse(options.mode()),
-                settings.duration("runway").orElse(options.runway()),
-                settings.number("max-step", 1, SegmentOptions.MAX_STEP)
-                        .map(Long::intValue)
-                        .orElse(options.maxStep()),
-                settings.duration("patience").orElse(options.patience()));
     }
 
     private static ZoneId zone(String name) {

@@ -21,7 +21,6 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. {@link #close} closes the generators but not the allocator.
  */
 public final class Segments implements AutoCloseable {
-    static final int MAX_DIGITS = 10;
     private static final int LEAST_SHARES = 1_000;
 
     private final RangeAllocator allocator;

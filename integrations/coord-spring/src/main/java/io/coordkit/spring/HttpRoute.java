@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
@@ -43,8 +44,8 @@ import org.springframework.core.env.Environment;
  */
 final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartInitializingSingleton {
     static final String SECRET = "coordkit.http.secret";
-    private static final String OTHER_SECRET = "coordkit.http.other-secret";
-    private static final String PATH = "coordkit.http.path";
+    private static final String OTHER_SECRET = SpringSetting.TABLE.key(SpringSetting.HTTP_OTHER_SECRET);
+    private static final String PATH = SpringSetting.TABLE.key(SpringSetting.HTTP_PATH);
     /** A wildcard would take routes away from the application. */
     private static final Pattern EXACT_PATH = Pattern.compile("(/[\\w-][\\w.-]{0,99}){1,10}");
 
@@ -95,7 +96,7 @@ final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartIni
 
     /** A container runs filters only for paths that have a servlet, so the path is below that of Spring MVC. */
     private String path() {
-        String path = text(PATH, "/coordkit");
+        String path = text(PATH, SpringSetting.HTTP_PATH.byDefault());
         if (!EXACT_PATH.matcher(path).matches()) {
             throw new ConfigurationException(
                     PATH + " must be a path such as /coordkit, without wildcards, but is '" + path + "'");

@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.SpringSetting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,16 +29,6 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
  * Settings of the starter itself are left out.
  */
 final class SettingSource {
-    static final String IDS = "coordkit.ids.";
-    static final List<String> PARTS = List.of(
-            "coordkit.locks.",
-            IDS,
-            "coordkit.tcc.",
-            "coordkit.two-phase.",
-            "coordkit.outbox.",
-            "coordkit.sagas.",
-            "coordkit.participants.");
-    static final Set<String> FOR_ALL_PARTS = CommonSetting.TABLE.rows().keySet();
     private static final String NAME = "coordkit." + CommonSetting.NAME.name();
 
     /** Other programs may set variables there that begin in the same way, so unknown ones are ignored. */
@@ -103,7 +94,7 @@ final class SettingSource {
             found.forEach((text, property) -> {
                 mustBeKnown.removeIf(
                         given -> parsed(given.replaceFirst("\\[\\d+]$", "")).equals(property));
-                if (FOR_ALL_PARTS.contains(text) || PARTS.stream().anyMatch(text::startsWith)) {
+                if (!SpringSetting.TABLE.rows().containsKey(text)) {
                     key.read(binder, property).ifPresent(value -> settings.put(text, value));
                 }
             });

@@ -1,6 +1,7 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -31,13 +32,13 @@ public final class RedisLockProvider implements LockBackendProvider {
         return RedisLockOpener.open(
                 RedisAddress.of(uri),
                 settings,
-                settings.flag("eviction-allowed").orElse(false)
+                StoreSetting.EVICTION_ALLOWED.get(settings)
                         || settings.context().isReadOnly());
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
-        boolean evictionAllowed = settings.flag("eviction-allowed").orElse(false);
+        boolean evictionAllowed = StoreSetting.EVICTION_ALLOWED.get(settings);
         KeyPrefix prefix = KeyPrefix.of(settings, "");
         return RedisClients.using(client).map(redis -> over(PrefixedConnection.of(redis, prefix), evictionAllowed));
     }

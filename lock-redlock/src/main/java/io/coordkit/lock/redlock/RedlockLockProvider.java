@@ -1,15 +1,18 @@
 package io.coordkit.lock.redlock;
 
-import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.TlsSettings;
+import io.coordkit.config.internal.LockSetting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.KeyPrefix;
-import io.coordkit.lock.LockOptions;
+import io.coordkit.internal.TlsKeys;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.redis.internal.RedisAddress;
+import io.coordkit.redis.internal.RedisClients;
 import io.coordkit.redis.internal.ServerUris;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -32,27 +35,24 @@ public final class RedlockLockProvider implements LockBackendProvider {
         List<RedisAddress> nodes = RedlockUri.parse(uri).stream()
                 .map(node -> node.withLogin(settings, ""))
                 .toList();
-        RedlockOptions options;
-        try {
-            options = new RedlockOptions(
-                    settings.duration("max-ttl").orElse(RedlockOptions.DEFAULTS.maxTtl()),
-                    settings.duration("node-timeout").orElse(RedlockOptions.DEFAULTS.nodeTimeout()));
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException("Redlock " + e.getMessage(), e);
-        }
+        Duration maxTtl = StoreSetting.MAX_TTL.get(settings);
+        RedlockOptions options =
+                new RedlockOptions(maxTtl, RedlockOptions.nodeTimeouts(maxTtl).get(settings));
         TlsSettings tls = TlsSettings.of(settings);
         if (!ServerUris.scheme(uri).equals("redlocks")) {
-            tls.refuseWithoutTls(
+            TlsKeys.refuse(
+                    settings,
+                    "",
                     "Redlock at " + uri.getRawAuthority().replaceFirst(".*@", ""),
                     "make the URI begin with redlocks instead of redlock");
         }
-        options.requireTtl(settings.duration("ttl").orElse(LockOptions.DEFAULTS.ttl()));
+        options.requireTtl(LockSetting.TTL.key(settings), LockSetting.TTL.get(settings));
         return RedlockConnection.open(
                 nodes,
                 options,
                 tls,
                 KeyPrefix.of(settings, ""),
-                settings.text("client"),
+                RedisClients.chosen(settings, ""),
                 !settings.context().isReadOnly());
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -29,14 +30,14 @@ public final class SqlLockProvider implements LockBackendProvider {
     @Override
     public LockBackend open(String uri, Settings settings) {
         return new SqlLockBackend(SqlDatabase.connect(
-                uri, DriverLogin.of(settings, "", uri), settings.text("schema"), settings.context()));
+                uri, DriverLogin.of(settings, "", uri), StoreSetting.SCHEMA.find(settings), settings.context()));
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(
-                        new SqlLockBackend(SqlDatabase.open(dataSource, settings.text("schema"), settings.context())))
+                ? Optional.of(new SqlLockBackend(
+                        SqlDatabase.open(dataSource, StoreSetting.SCHEMA.find(settings), settings.context())))
                 : Optional.empty();
     }
 }

@@ -3,6 +3,8 @@ package io.coordkit.ctl;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SagaSetting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.console.internal.MessageSection;
 import io.coordkit.console.internal.SagaSection;
 import io.coordkit.console.internal.Section;
@@ -49,7 +51,7 @@ final class AdminDatabase<A> implements Supplier<A> {
         Settings settings = uri.isPresent()
                 ? call.application().part(part)
                 : call.application().require(part);
-        String url = uri.orElseGet(() -> settings.requireText("database"));
+        String url = uri.orElseGet(() -> SagaSetting.DATABASE.get(settings));
         return new AdminDatabase<>(
                 call, part, settings, uri.isPresent() ? "--uri" : settings.fullKey("database"), url, open);
     }
@@ -68,7 +70,7 @@ final class AdminDatabase<A> implements Supplier<A> {
         }
         this.call = call;
         this.open = open;
-        this.schema = settings.text("schema");
+        this.schema = StoreSetting.SCHEMA.find(settings);
         this.name = "The database of the " + part + " (" + setting + ")";
         this.direct = new UrlSource(
                 EmbeddedFiles.existing(url, true), DriverLogin.of(settings, "", url), CONNECT_TIMEOUT, ANSWER_TIMEOUT);

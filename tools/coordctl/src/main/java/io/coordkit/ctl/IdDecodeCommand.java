@@ -1,6 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SnowflakeSetting;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import java.util.HashMap;
@@ -75,8 +76,12 @@ final class IdDecodeCommand implements Subcommand {
             return IdViews.open(chosen.get(), settings);
         }
         Map<String, String> values = new HashMap<>(Map.of("type", IdView.SNOWFLAKE));
-        Optional.ofNullable(layout).or(() -> settings.text("layout")).ifPresent(bits -> values.put("layout", bits));
-        Optional.ofNullable(epoch).or(() -> settings.text("epoch")).ifPresent(time -> values.put("epoch", time));
+        Optional.ofNullable(layout)
+                .or(() -> SnowflakeSetting.LAYOUT.find(settings))
+                .ifPresent(bits -> values.put("layout", bits));
+        Optional.ofNullable(epoch)
+                .or(() -> SnowflakeSetting.EPOCH.find(settings))
+                .ifPresent(time -> values.put("epoch", time));
         return IdViews.open(chosen.orElse("any"), new Settings("", values));
     }
 

@@ -83,7 +83,7 @@ final class LockRunCommand implements Subcommand {
     public int run(CommandContext call) throws InterruptedException {
         List<String> words = commandAfterDashes();
         Settings settings = call.application().require("locks");
-        String uri = settings.requireText("uri");
+        String uri = LockSetting.URI.get(settings);
         if (uri.matches("(?is)(memory|jdbc:h2:mem):.*")) {
             throw new ConfigurationException(
                     "The lock store is in memory, so it excludes no other process. Check --profile, or name a server");

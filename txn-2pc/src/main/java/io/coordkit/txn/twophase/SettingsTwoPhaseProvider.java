@@ -2,6 +2,9 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.config.internal.TccSetting;
+import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
@@ -34,14 +37,13 @@ import java.util.function.UnaryOperator;
 import javax.sql.XADataSource;
 
 /**
- * Opens a {@link TwoPhaseCoordinator} from the application's settings. The documentation of that class lists them. The
- * coordinator opens its transaction log itself, and closes it at the end.
+ * Opens a {@link TwoPhaseCoordinator} from the application's settings. The coordinator opens its transaction log
+ * itself, and closes it at the end.
  */
 @SuppressWarnings("deprecation")
 public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAccess.Provider, PartProvider<TwoPhase> {
     private static final String PREFIX = "coordkit.two-phase";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
     /** Called by {@link ServiceLoader}. */
     public SettingsTwoPhaseProvider() {}
@@ -57,16 +59,17 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         PartContext context = settings.context();
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder();
         try {
-            settings.duration("scan-every").ifPresent(builder::scanEvery);
-            settings.flag("one-phase").filter(wanted -> wanted).ifPresent(wanted -> builder.onePhase());
-            Optional<String> schema = settings.text("schema");
+            TwoPhaseSetting.SCAN_EVERY.find(settings).ifPresent(builder::scanEvery);
+            TwoPhaseSetting.ONE_PHASE.find(settings).filter(wanted -> wanted).ifPresent(wanted -> builder.onePhase());
+            Optional<String> schema = StoreSetting.SCHEMA.find(settings);
             Settings databases = settings.below("databases");
             Set<String> names = new TreeSet<>(databases.names());
             names.addAll(context.service().xaDatabases.keySet());
             for (String name : names) {
                 Settings own = databases.below(name);
                 XaDatabase database = database(name, own, url -> url);
-                own.text("schema")
+                TwoPhaseSetting.SCHEMA
+                        .find(own)
                         .or(() -> schema)
                         .ifPresentOrElse(
                                 chosen -> builder.database(database, chosen), () -> builder.database(database));
@@ -74,7 +77,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
             }
             databases.refuseUnread();
             CoordinatorSettings.apply(builder, PREFIX, settings, observer, opened);
-            settings.text("name").ifPresent(name -> builder.name(apartFromTcc(name, context)));
+            TccSetting.NAME.find(settings).ifPresent(name -> builder.name(apartFromTcc(name, context)));
             return () -> builder.open(context);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(PREFIX + ": " + e.getMessage(), e);
@@ -98,28 +101,26 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
             databases.add(new DetachedDatabases.Database(
                     database(name, own, url -> EmbeddedFiles.existing(url, false)),
                     database(name, own, url -> EmbeddedFiles.existing(url, true)),
-                    own.text("schema").or(() -> settings.text("schema"))));
+                    TwoPhaseSetting.SCHEMA.find(own).or(() -> StoreSetting.SCHEMA.find(settings))));
         }
-        return new DetachedDatabases(
-                databases, settings.text("home").orElse("default"), settings.text("replaces"), log);
+        return new DetachedDatabases(databases, TccSetting.HOME.get(settings), TccSetting.REPLACES.find(settings), log);
     }
 
     private static XaDatabase database(String name, Settings settings, UnaryOperator<String> address) {
 
-        Duration answerTimeout = settings.duration("answer-timeout").orElse(ANSWER_TIMEOUT);
+        Duration answerTimeout = TwoPhaseSetting.ANSWER_TIMEOUT.get(settings);
         ServiceDescription service = settings.context().service();
         XADataSource source = service.xaDatabases.get(name);
         if (source == null) {
-            source = source(name, address.apply(settings.requireText("jdbc-url")), answerTimeout, settings);
+            source = TwoPhaseSetting.JDBC_URL.open(
+                    settings, url -> source(name, address.apply(url), answerTimeout, settings));
         } else {
             new PartSettings(service).refuseIfSet("two-phase.databases." + name + ".jdbc-url");
         }
-        XaDatabase database = XaDatabase.of(name, source).withAnswerTimeout(answerTimeout);
-        XaDatabase bounded =
-                settings.duration("idle-timeout").map(database::withIdleTimeout).orElse(database);
-        return settings.integer("max-connections")
-                .map(bounded::withMaxConnections)
-                .orElse(bounded);
+        return XaDatabase.of(name, source)
+                .withAnswerTimeout(answerTimeout)
+                .withIdleTimeout(TwoPhaseSetting.IDLE_TIMEOUT.get(settings))
+                .withMaxConnections(TwoPhaseSetting.MAX_CONNECTIONS.get(settings));
     }
 
     private static XADataSource source(String name, String url, Duration answerTimeout, Settings settings) {

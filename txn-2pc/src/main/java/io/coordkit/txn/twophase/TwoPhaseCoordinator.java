@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
@@ -54,12 +55,7 @@ import org.slf4j.LoggerFactory;
  * prepared any more. The answer "no such branch" ({@code XAER_NOTA}) alone proves nothing, because another connection
  * may still hold the branch.
  *
- * <p>{@link io.coordkit.CoordkitConfig} reads the settings of this coordinator below {@code coordkit.two-phase}. All
- * settings of the TCC coordinator exist there too, such as {@code log}, {@code home} and {@code name}. In addition,
- * there are {@code scan-every}, and {@code one-phase}, which is true or false. Each database has
- * {@code databases.<name>.jdbc-url}, {@code user}, {@code password} or {@code password-file},
- * {@code max-connections}, {@code idle-timeout}, {@code answer-timeout} and {@code schema}. The default of a database's
- * schema is the coordinator's {@code schema}.
+ * <p>{@link io.coordkit.CoordkitConfig} reads the settings of this coordinator below {@code coordkit.two-phase}.
  *
  * <p>Thread-safe. Does not close the log and the participants that it was given. Sources: Mohan, Lindsay and Obermarck,
  * "Transaction Management in the R* Distributed Database Management System", 1986, for presumed abort; X/Open,
@@ -189,7 +185,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     public static final class Builder extends CoordinatorBuilder<Builder> {
         private final Map<String, XaDatabase> databases = new LinkedHashMap<>();
         private final Map<String, String> schemas = new HashMap<>();
-        private Duration scanEvery = Duration.ofSeconds(5);
+        private Duration scanEvery = TwoPhaseSetting.SCAN_EVERY.byDefault();
         private boolean onePhase;
 
         private Builder() {
@@ -239,10 +235,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
          * @param newScanEvery 10 ms to 1 hour
          */
         public Builder scanEvery(Duration newScanEvery) {
-            if (newScanEvery.compareTo(Duration.ofMillis(10)) < 0 || newScanEvery.compareTo(Duration.ofHours(1)) > 0) {
-                throw new IllegalArgumentException("scanEvery must be between PT0.01S and PT1H, was " + newScanEvery);
-            }
-            scanEvery = newScanEvery;
+            scanEvery = TwoPhaseSetting.SCAN_EVERY.check(newScanEvery);
             return this;
         }
 

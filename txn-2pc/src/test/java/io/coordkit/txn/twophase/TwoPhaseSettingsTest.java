@@ -80,16 +80,16 @@ class TwoPhaseSettingsTest {
     @Test
     void badSettings_areRefusedByTheirKey() throws Exception {
         String log = "coordkit.two-phase.log";
-        refused(Map.of("coordkit.two-phase.name", "first"), "coordkit.two-phase.jdbc-url");
+        refused(Map.of("coordkit.two-phase.name", "first"), log + " must be set");
         refused(Map.of(log, memory(), DATABASE + "user", "sa"), DATABASE + "jdbc-url");
         refused(Map.of(log, memory(), DATABASE + "jdbc-url", "jdbc:nobody://u:hush@x?y=hush"), "jdbc:nobody://x");
         refused(Map.of(log, memory(), DATABASE + "jdbc-url", memory(), DATABASE + "typo", "1"), "typo");
         refused(
                 Map.of(log, memory(), DATABASE + "jdbc-url", memory(), DATABASE + "max-connections", "0"),
-                "maxConnections");
+                ".max-connections must be");
         refused(
                 Map.of(log, memory(), DATABASE + "jdbc-url", memory(), DATABASE + "idle-timeout", "PT0.1S"),
-                "idleTimeout");
+                ".idle-timeout must be");
         Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
         try {
             String url = "jdbc:h2:tcp://localhost:" + server.getPort() + "/mem:x;WRITE_DELAY=0";

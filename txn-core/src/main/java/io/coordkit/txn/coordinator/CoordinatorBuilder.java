@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
@@ -10,7 +11,6 @@ import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnNames;
-import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,30 +36,19 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation")
 public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
-    private static final Duration MIN_CALL_TIMEOUT = Duration.ofMillis(10);
-    /**
-     * The shortest retention. A transaction may run again with the same global id (gid) for that long, and must then
-     * get its first outcome.
-     */
-    private static final Duration MIN_RETENTION = TxnProposal.MAX_TIMEOUT;
-
-    private static final Duration MIN_LEASE = Duration.ofMillis(100);
-    private static final Duration MAX_LEASE = Duration.ofHours(1);
-    private static final Duration MAX_CALL_TIMEOUT = Duration.ofMinutes(10);
-
     private final Map<String, BranchEndpoint> participants = new LinkedHashMap<>();
     private final Set<String> replaced = new HashSet<>();
     private @Nullable TxnLog log;
     private CoordObserver observer = CoordObserver.NONE;
     private RetrySchedule retry = RetrySchedule.DEFAULTS;
-    private Duration callTimeout = Duration.ofSeconds(5);
-    private Duration logTimeout = Duration.ofSeconds(30);
-    private String home = "default";
+    private Duration callTimeout = TccSetting.CALL_TIMEOUT.byDefault();
+    private Duration logTimeout = TccSetting.LOG_TIMEOUT.byDefault();
+    private String home = TccSetting.HOME.byDefault();
     private String name = "coordinator-" + UUID.randomUUID();
-    private Duration lease = Duration.ofSeconds(10);
-    private int maxAttempts = 200;
-    private int permits = 64;
-    private Duration retention = Duration.ofDays(7);
+    private Duration lease = TccSetting.LEASE.byDefault();
+    private int maxAttempts = TccSetting.MAX_ATTEMPTS.byDefault();
+    private int permits = TccSetting.PERMITS.byDefault();
+    private Duration retention = TccSetting.RETENTION.byDefault();
     private Runnable afterClose = () -> {};
     private Optional<String> newOwner = Optional.empty();
 
@@ -142,7 +131,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param newTimeout 10 ms to 10 minutes
      */
     public final B callTimeout(Duration newTimeout) {
-        callTimeout = requireCallTimeout("callTimeout", newTimeout);
+        callTimeout = TccSetting.CALL_TIMEOUT.check(newTimeout);
         return self();
     }
 
@@ -155,14 +144,6 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
         return callTimeout;
     }
 
-    private static Duration requireCallTimeout(String field, Duration timeout) {
-        if (timeout.compareTo(MIN_CALL_TIMEOUT) < 0 || timeout.compareTo(MAX_CALL_TIMEOUT) > 0) {
-            throw new IllegalArgumentException(
-                    field + " must be between " + MIN_CALL_TIMEOUT + " and " + MAX_CALL_TIMEOUT + ", was " + timeout);
-        }
-        return timeout;
-    }
-
     /**
      * Sets how long callers wait for an answer of the transaction log. The caller of a transaction can wait longer for
      * the decision: until this time after the transaction's deadline. If the log has not answered by then, the caller
@@ -171,7 +152,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param newTimeout 10 ms to 10 minutes
      */
     public final B logTimeout(Duration newTimeout) {
-        logTimeout = requireCallTimeout("logTimeout", newTimeout);
+        logTimeout = TccSetting.LOG_TIMEOUT.check(newTimeout);
         return self();
     }
 
@@ -220,11 +201,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param newLease 100 ms to 1 hour; the coordinator renews the lease after each third of that time
      */
     public final B lease(Duration newLease) {
-        if (newLease.compareTo(MIN_LEASE) < 0 || newLease.compareTo(MAX_LEASE) > 0) {
-            throw new IllegalArgumentException(
-                    "lease must be between " + MIN_LEASE + " and " + MAX_LEASE + ", was " + newLease);
-        }
-        lease = newLease;
+        lease = TccSetting.LEASE.check(newLease);
         return self();
     }
 
@@ -235,10 +212,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param newMaxAttempts 1 or greater
      */
     public final B maxAttempts(int newMaxAttempts) {
-        if (newMaxAttempts < 1) {
-            throw new IllegalArgumentException("maxAttempts must be 1 or greater, was " + newMaxAttempts);
-        }
-        maxAttempts = newMaxAttempts;
+        maxAttempts = TccSetting.MAX_ATTEMPTS.check(newMaxAttempts);
         return self();
     }
 
@@ -249,10 +223,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param newPermits 1 or greater
      */
     public final B permits(int newPermits) {
-        if (newPermits < 1) {
-            throw new IllegalArgumentException("permits must be 1 or greater, was " + newPermits);
-        }
-        permits = newPermits;
+        permits = TccSetting.PERMITS.check(newPermits);
         return self();
     }
 
@@ -264,11 +235,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @param newRetention 1 hour or longer, because a transaction may run again for that long
      */
     public final B retention(Duration newRetention) {
-        if (newRetention.compareTo(MIN_RETENTION) < 0) {
-            throw new IllegalArgumentException(
-                    "retention must be " + MIN_RETENTION + " or longer, was " + newRetention);
-        }
-        retention = newRetention;
+        retention = TccSetting.RETENTION.check(newRetention);
         return self();
     }
 

@@ -2,6 +2,9 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.Setting;
+import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.PartSettings;
@@ -25,8 +28,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * Internal: reads the settings that all kinds of coordinators have. {@code TccCoordinator} and
- * {@code TwoPhaseCoordinator} list them.
+ * Internal: reads the settings that all kinds of coordinators have.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
@@ -54,23 +56,18 @@ public final class CoordinatorSettings {
     public static <B extends CoordinatorBuilder<B>> void apply(
             B builder, String prefix, Settings settings, CoordObserver observer, Deque<Runnable> opened) {
         builder.observer(observer);
-        try {
-            RetrySchedule retry = RetrySchedule.DEFAULTS;
-            builder.retry(retry.withWaits(
-                    settings.duration("retry-first").orElse(retry.first()),
-                    settings.duration("retry-max").orElse(retry.max())));
-            settings.duration("call-timeout").ifPresent(builder::callTimeout);
-            settings.duration("log-timeout").ifPresent(builder::logTimeout);
-            settings.text("home").ifPresent(builder::home);
-            settings.text("name").ifPresent(builder::name);
-            settings.text("replaces").ifPresent(builder::replaces);
-            settings.duration("lease").ifPresent(builder::lease);
-            settings.duration("retention").ifPresent(builder::retention);
-            settings.integer("max-attempts").ifPresent(builder::maxAttempts);
-            settings.integer("permits").ifPresent(builder::permits);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(prefix + ": " + e.getMessage(), e);
-        }
+        Duration first = TccSetting.RETRY_FIRST.get(settings);
+        builder.retry(RetrySchedule.DEFAULTS.withWaits(
+                first, TccSetting.RETRY_MAX.atLeast(first).get(settings)));
+        TccSetting.CALL_TIMEOUT.find(settings).ifPresent(builder::callTimeout);
+        TccSetting.LOG_TIMEOUT.find(settings).ifPresent(builder::logTimeout);
+        TccSetting.HOME.find(settings).ifPresent(builder::home);
+        TccSetting.NAME.find(settings).ifPresent(builder::name);
+        TccSetting.REPLACES.find(settings).ifPresent(builder::replaces);
+        TccSetting.LEASE.find(settings).ifPresent(builder::lease);
+        TccSetting.RETENTION.find(settings).ifPresent(builder::retention);
+        TccSetting.MAX_ATTEMPTS.find(settings).ifPresent(builder::maxAttempts);
+        TccSetting.PERMITS.find(settings).ifPresent(builder::permits);
         Peer.forEach(
                 settings,
                 "participants",
@@ -88,15 +85,16 @@ public final class CoordinatorSettings {
     }
 
     private static Supplier<TxnLog> log(String prefix, Settings settings, Deque<Runnable> opened) {
-        String uri = settings.text("log").orElseGet(() -> settings.requireText("jdbc-url"));
-        if (uri.startsWith("jdbc:") || settings.client(uri).isPresent()) {
+        Setting<String> address = TccSetting.LOG.orAlias(settings, TccSetting.JDBC_URL);
+        String uri = address.get(settings);
+        if (uri.startsWith("jdbc:") || address.open(settings, settings::client).isPresent()) {
             DataSource source = LOG.open(uri, settings, CoordinatorThreads.LOG_CONNECTIONS, opened);
-            Optional<String> schema = settings.text("schema");
+            Optional<String> schema = StoreSetting.SCHEMA.find(settings);
             return () -> SqlTxnLog.open(source, schema, settings.context());
         }
-        URI directory = uri(uri, prefix + ".log");
+        URI directory = uri(uri, prefix + "." + address.name());
         return () -> {
-            TxnLog files = FileTxnLog.open(directory);
+            TxnLog files = address.open(settings, any -> FileTxnLog.open(directory));
             settings.context().orNamed(prefix).usesStore(uri, settings, "");
             return files;
         };

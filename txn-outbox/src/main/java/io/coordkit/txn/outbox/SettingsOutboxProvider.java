@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.OutboxSetting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.jdbc.internal.DatabaseSetting;
@@ -20,7 +21,7 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Creates an outbox from settings. {@link SqlOutbox} lists the settings. */
+/** Creates an outbox from settings. */
 public final class SettingsOutboxProvider implements OutboxProvider, PartProvider<Outbox> {
     private static final DatabaseSetting DATABASE =
             new DatabaseSetting("database", SqlOutbox.DATABASE, "coordkit-outbox", Duration.ofSeconds(30));
@@ -38,19 +39,19 @@ public final class SettingsOutboxProvider implements OutboxProvider, PartProvide
     @Override
     public Supplier<Outbox> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
         try {
-            Duration callTimeout = settings.duration("call-timeout").orElse(SqlOutbox.Builder.CALL_TIMEOUT);
-            SqlOutbox.Builder builder = SqlOutbox.builder(
-                            DATABASE.open(settings.requireText("database"), settings, CONNECTIONS, opened))
+            Duration callTimeout = OutboxSetting.CALL_TIMEOUT.get(settings);
+            SqlOutbox.Builder builder = SqlOutbox.builder(OutboxSetting.DATABASE.open(
+                            settings, uri -> DATABASE.open(uri, settings, CONNECTIONS, opened)))
                     .service(ServiceClaims.Service.of(settings, OutboxSetting.OTHER_SERVICES))
                     .observer(observer)
                     .callTimeout(callTimeout);
-            settings.text("schema").ifPresent(builder::schema);
-            settings.duration("poll-interval").ifPresent(builder::pollInterval);
-            settings.duration("lease").ifPresent(builder::lease);
-            settings.duration("retry-first").ifPresent(builder::retryFirst);
-            settings.duration("retry-max").ifPresent(builder::retryMax);
-            settings.duration("inbox-retention").ifPresent(builder::inboxRetention);
-            settings.integer("concurrency").ifPresent(builder::concurrency);
+            StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
+            OutboxSetting.POLL_INTERVAL.find(settings).ifPresent(builder::pollInterval);
+            OutboxSetting.LEASE.find(settings).ifPresent(builder::lease);
+            OutboxSetting.RETRY_FIRST.find(settings).ifPresent(builder::retryFirst);
+            OutboxSetting.RETRY_MAX.find(settings).ifPresent(builder::retryMax);
+            OutboxSetting.INBOX_RETENTION.find(settings).ifPresent(builder::inboxRetention);
+            OutboxSetting.CONCURRENCY.find(settings).ifPresent(builder::concurrency);
             Map<String, Destination> destinations = new TreeMap<>();
             Peer.forEach(
                     settings,

@@ -1,5 +1,6 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.config.internal.OutboxSetting;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.CrashSuspects;
@@ -31,16 +32,7 @@ import javax.sql.DataSource;
  * {@code coordkit_outbox_claim} and {@code coordkit_inbox} are created unless they exist.
  * Their scripts are resources in this package.
  *
- * <p>{@link io.coordkit.Coordkit#open} reads these settings below {@code coordkit.outbox}:
- *
- * <ul>
- *   <li>{@code database}: a JDBC URL, or {@code app:} and the name of a data source. A URL can have {@code user},
- *       {@code password} and {@code password-file}
- *   <li>{@code destinations.<name>}: the URI of a service or a Kafka topic, or {@code app:} and the name of a
- *       {@link Destination} or a gRPC channel. {@code endpoints.*} has the settings of the transports
- *   <li>{@code schema}, {@code poll-interval}, {@code lease}, {@code call-timeout}, {@code retry-first},
- *       {@code retry-max}, {@code concurrency} and {@code inbox-retention}: see {@link Builder}
- * </ul>
+ * <p>{@link io.coordkit.Coordkit#open} reads the same options from {@code coordkit.outbox}.
  */
 public final class SqlOutbox {
     static final String DATABASE = "The database of the outbox";
@@ -57,23 +49,19 @@ public final class SqlOutbox {
      * its range. Not thread-safe.
      */
     public static final class Builder {
-        static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
-        private static final Duration SHORTEST = Duration.ofMillis(10);
-        private static final Duration DAY = Duration.ofDays(1);
-        private static final int MOST_THREADS = 256;
-        private static final int USUAL_THREADS = 8;
+        private static final int USUAL_THREADS = OutboxSetting.CONCURRENCY.byDefault();
         private static final int ASYNC_THREADS = 3;
 
         private final DataSource source;
         private Optional<String> schema = Optional.empty();
         private ServiceClaims.Service service = ServiceClaims.Service.UNNAMED;
         private CoordObserver observer = CoordObserver.NONE;
-        private Duration pollInterval = Duration.ofMillis(500);
-        private Duration lease = Duration.ofSeconds(30);
-        private Duration callTimeout = CALL_TIMEOUT;
-        private Duration retryFirst = Duration.ofSeconds(1);
-        private Duration retryMax = Duration.ofMinutes(1);
-        private Duration inboxRetention = Duration.ofDays(7);
+        private Duration pollInterval = OutboxSetting.POLL_INTERVAL.byDefault();
+        private Duration lease = OutboxSetting.LEASE.byDefault();
+        private Duration callTimeout = OutboxSetting.CALL_TIMEOUT.byDefault();
+        private Duration retryFirst = OutboxSetting.RETRY_FIRST.byDefault();
+        private Duration retryMax = OutboxSetting.RETRY_MAX.byDefault();
+        private Duration inboxRetention = OutboxSetting.INBOX_RETENTION.byDefault();
         private Optional<ShareLimit> concurrency = Optional.empty();
 
         private Builder(DataSource source) {
@@ -99,7 +87,7 @@ public final class SqlOutbox {
 
         /** Sets how often each destination's messages are looked for: 10 ms to 1 day, by default 500 ms. */
         public Builder pollInterval(Duration interval) {
-            pollInterval = within("poll-interval", interval, SHORTEST, DAY);
+            pollInterval = OutboxSetting.POLL_INTERVAL.check(interval);
             return this;
         }
 
@@ -108,7 +96,7 @@ public final class SqlOutbox {
          * renews its leases.
          */
         public Builder lease(Duration time) {
-            lease = within("lease", time, Duration.ofSeconds(1), DAY);
+            lease = OutboxSetting.LEASE.check(time);
             return this;
         }
 
@@ -118,19 +106,19 @@ public final class SqlOutbox {
          * causes a warning.
          */
         public Builder callTimeout(Duration limit) {
-            callTimeout = within("call-timeout", limit, SHORTEST, DAY);
+            callTimeout = OutboxSetting.CALL_TIMEOUT.check(limit);
             return this;
         }
 
         /** Sets the wait after the first failure, which then doubles: 10 ms to 1 day, by default 1 s. */
         public Builder retryFirst(Duration wait) {
-            retryFirst = within("retry-first", wait, SHORTEST, DAY);
+            retryFirst = OutboxSetting.RETRY_FIRST.check(wait);
             return this;
         }
 
         /** Sets the longest wait between attempts: 10 ms to 1 day, by default 1 minute. Up to half of a wait is random. */
         public Builder retryMax(Duration wait) {
-            retryMax = within("retry-max", wait, SHORTEST, DAY);
+            retryMax = OutboxSetting.RETRY_MAX.check(wait);
             return this;
         }
 
@@ -148,24 +136,14 @@ public final class SqlOutbox {
          * outbox's pool has connections in use.
          */
         public Builder concurrency(int calls) {
-            if (calls < 1 || calls > MOST_THREADS) {
-                throw new IllegalArgumentException("concurrency must be 1 to " + MOST_THREADS + ", was " + calls);
-            }
-            concurrency = Optional.of(ShareLimit.exactly(calls));
+            concurrency = Optional.of(ShareLimit.exactly(OutboxSetting.CONCURRENCY.check(calls)));
             return this;
         }
 
         /** Sets how long inboxes remember an id: 1 s to 36,500 days, by default 7 days. */
         public Builder inboxRetention(Duration time) {
-            inboxRetention = within("inbox-retention", time, Duration.ofSeconds(1), Duration.ofDays(36_500));
+            inboxRetention = OutboxSetting.INBOX_RETENTION.check(time);
             return this;
-        }
-
-        private static Duration within(String name, Duration value, Duration least, Duration most) {
-            if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-                throw new IllegalArgumentException(name + " must be " + least + " to " + most + ", was " + value);
-            }
-            return value;
         }
 
         /**

@@ -2,6 +2,8 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.ParticipantSetting;
+import io.coordkit.config.internal.Setting;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
@@ -25,13 +27,13 @@ import javax.sql.DataSource;
  */
 public final class GuardedSagaParticipantBuilder {
 
-    private static final Duration MIN_RETENTION = Duration.ofMinutes(10);
-    private static final Duration MAX_RETENTION = Duration.ofDays(3660);
+    static final Setting<Duration> RETENTION =
+            ParticipantSetting.RETENTION.atLeast(Duration.ofMinutes(10)).atMost(Duration.ofDays(3660));
 
     private final DataSource dataSource;
     private final ParticipantLogic<?, ?> logic;
     private Optional<ShareLimit> threads = Optional.empty();
-    private Duration retention = Duration.ofDays(8);
+    private Duration retention = ParticipantSetting.RETENTION.byDefault();
     private Optional<String> schema = Optional.empty();
 
     GuardedSagaParticipantBuilder(DataSource dataSource, ParticipantLogic<?, ?> logic) {
@@ -56,10 +58,7 @@ public final class GuardedSagaParticipantBuilder {
      * @param newThreads 1 or greater
      */
     public GuardedSagaParticipantBuilder threads(int newThreads) {
-        if (newThreads < 1) {
-            throw new IllegalArgumentException("a participant needs 1 or more threads, was " + newThreads);
-        }
-        threads = Optional.of(ShareLimit.exactly(newThreads));
+        threads = Optional.of(ShareLimit.exactly(ParticipantSetting.THREADS.check(newThreads)));
         return this;
     }
 
@@ -71,10 +70,7 @@ public final class GuardedSagaParticipantBuilder {
      * @param newRetention 10 minutes to 3,660 days
      */
     public GuardedSagaParticipantBuilder retention(Duration newRetention) {
-        if (newRetention.compareTo(MIN_RETENTION) < 0 || newRetention.compareTo(MAX_RETENTION) > 0) {
-            throw new IllegalArgumentException("retention must be 10 minutes to 3,660 days, was " + newRetention);
-        }
-        retention = newRetention;
+        retention = RETENTION.check(newRetention);
         return this;
     }
 

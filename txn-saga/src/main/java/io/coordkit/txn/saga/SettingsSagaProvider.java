@@ -2,7 +2,9 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.SagaSetting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.jdbc.internal.DatabaseSetting;
@@ -21,13 +23,12 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
-import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
-/** Opens sagas from settings. {@link SqlSagas} lists the settings. */
+/** Opens sagas from settings. */
 public final class SettingsSagaProvider implements SagaProvider, ParticipantProvider, PartProvider<Sagas> {
     private static final DatabaseSetting DATABASE =
             new DatabaseSetting("database", SagaStore.DATABASE, "coordkit-sagas", Duration.ofSeconds(60));
@@ -46,24 +47,21 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
     /** Internal: applications should not call this method. */
     @Override
     public Supplier<Sagas> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
-        Optional<Integer> threads = settings.number("threads", 1, 1_000).map(Long::intValue);
-        Duration callTimeout = settings.duration("call-timeout").orElse(SqlSagas.DEFAULT_CALL_TIMEOUT);
-        SqlSagas.Builder builder = database(
-                        settings, threads.orElse(SqlSagas.DEFAULT_THREADS) + OTHER_CONNECTIONS, opened)
+        Duration callTimeout = SagaSetting.CALL_TIMEOUT.get(settings);
+        SqlSagas.Builder builder = database(settings, SagaSetting.THREADS.get(settings) + OTHER_CONNECTIONS, opened)
                 .service(ServiceClaims.Service.of(settings, SagaSetting.OTHER_SERVICES))
                 .observer(observer);
         try {
-            RetrySchedule retry = SqlSagas.DEFAULT_RETRY;
-            threads.ifPresent(builder::threads);
+            Duration first = SagaSetting.RETRY_FIRST.get(settings);
+            SagaSetting.THREADS.find(settings).ifPresent(builder::threads);
             builder.callTimeout(callTimeout)
-                    .retry(retry.withWaits(
-                            settings.duration("retry-first").orElse(retry.first()),
-                            settings.duration("retry-max").orElse(retry.max())));
-            settings.duration("lease").ifPresent(builder::lease);
-            settings.duration("poll-interval").ifPresent(builder::pollInterval);
-            settings.duration("retention").ifPresent(builder::retention);
-            settings.integer("max-attempts").ifPresent(builder::maxAttempts);
-            settings.integer("permits").ifPresent(builder::permits);
+                    .retry(RetrySchedule.DEFAULTS.withWaits(
+                            first, SagaSetting.RETRY_MAX.atLeast(first).get(settings)));
+            SagaSetting.LEASE.find(settings).ifPresent(builder::lease);
+            SagaSetting.POLL_INTERVAL.find(settings).ifPresent(builder::pollInterval);
+            SagaSetting.RETENTION.find(settings).ifPresent(builder::retention);
+            SagaSetting.MAX_ATTEMPTS.find(settings).ifPresent(builder::maxAttempts);
+            SagaSetting.PERMITS.find(settings).ifPresent(builder::permits);
             Peer.forEach(
                     settings,
                     "participants",
@@ -98,20 +96,16 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
         ActionSteps<Q, R> code = (ActionSteps<Q, R>) steps;
         GuardedSagaParticipantBuilder builder = new GuardedSagaParticipantBuilder(
                 database, new ParticipantLogic<>(type, code.action(), code.compensation()));
-        settings.number("threads", 1, Integer.MAX_VALUE).map(Long::intValue).ifPresent(builder::threads);
-        settings.text("schema").ifPresent(builder::schema);
-        try {
-            settings.duration("retention").ifPresent(builder::retention);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(settings.fullKey(String.valueOf(e.getMessage())), e);
-        }
+        ParticipantSetting.THREADS.find(settings).ifPresent(builder::threads);
+        StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
+        GuardedSagaParticipantBuilder.RETENTION.find(settings).ifPresent(builder::retention);
         return builder.open(settings.context());
     }
 
     private static SqlSagas.Builder database(Settings settings, int connections, Deque<Runnable> opened) {
-        SqlSagas.Builder builder =
-                SqlSagas.builder(DATABASE.open(settings.requireText("database"), settings, connections, opened));
-        settings.text("schema").ifPresent(builder::schema);
+        SqlSagas.Builder builder = SqlSagas.builder(
+                SagaSetting.DATABASE.open(settings, uri -> DATABASE.open(uri, settings, connections, opened)));
+        StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
         return builder;
     }
 

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.Coordkit;
+import io.coordkit.config.internal.SagaSetting;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
@@ -28,17 +29,9 @@ import javax.sql.DataSource;
  * Sagas sagas = SqlSagas.builder(dataSource).participant("payments", endpoint).open().register(CHECKOUT);
  * }</pre>
  *
- * <p>{@link Coordkit#open} reads the same options from {@code coordkit.sagas}: {@code database}, {@code user},
- * {@code password}, {@code password-file}, {@code schema}, {@code participants.<name>}, {@code endpoints.*},
- * {@code lease}, {@code poll-interval}, {@code call-timeout}, {@code retention}, {@code retry-first}, {@code retry-max},
- * {@code max-attempts}, {@code threads} and {@code permits}.
+ * <p>{@link Coordkit#open} reads the same options from {@code coordkit.sagas}.
  */
 public final class SqlSagas {
-    static final int DEFAULT_THREADS = 8;
-    static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(5);
-    static final RetrySchedule DEFAULT_RETRY =
-            RetrySchedule.DEFAULTS.withWaits(Duration.ofMillis(100), Duration.ofMinutes(1));
-
     private SqlSagas() {}
 
     /** Returns a builder for sagas in this database. Local steps write to it too. Coordkit never closes the source. */
@@ -48,22 +41,19 @@ public final class SqlSagas {
 
     /** Collects the options. A method throws an {@link IllegalArgumentException} for a bad value. Not thread-safe. */
     public static final class Builder {
-        private static final Duration SECOND = Duration.ofSeconds(1);
-        private static final Duration HOUR = Duration.ofHours(1);
-        private static final int MAX_THREADS = 1_000;
-        private static final int DEFAULT_PERMITS = 16;
 
         private final DataSource source;
         private final Map<String, SagaEndpoint> participants = new LinkedHashMap<>();
         private Optional<String> schema = Optional.empty();
         private ServiceClaims.Service service = ServiceClaims.Service.UNNAMED;
         private CoordObserver observer = CoordObserver.NONE;
-        private Duration lease = Duration.ofSeconds(15);
-        private Duration pollInterval = SECOND;
-        private Duration callTimeout = DEFAULT_CALL_TIMEOUT;
-        private Duration retention = Duration.ofDays(7);
-        private RetrySchedule retry = DEFAULT_RETRY;
-        private int maxAttempts = 200;
+        private Duration lease = SagaSetting.LEASE.byDefault();
+        private Duration pollInterval = SagaSetting.POLL_INTERVAL.byDefault();
+        private Duration callTimeout = SagaSetting.CALL_TIMEOUT.byDefault();
+        private Duration retention = SagaSetting.RETENTION.byDefault();
+        private RetrySchedule retry = RetrySchedule.DEFAULTS.withWaits(
+                SagaSetting.RETRY_FIRST.byDefault(), SagaSetting.RETRY_MAX.byDefault());
+        private int maxAttempts = SagaSetting.MAX_ATTEMPTS.byDefault();
         private Optional<Integer> threads = Optional.empty();
         private Optional<ShareLimit> permits = Optional.empty();
 
@@ -98,19 +88,19 @@ public final class SqlSagas {
 
         /** Sets how long after this process has died others take over its sagas: 1 s to 1 hour, by default 15 s. */
         public Builder lease(Duration time) {
-            lease = within("lease", time, SECOND, HOUR);
+            lease = SagaSetting.LEASE.check(time);
             return this;
         }
 
         /** Sets how often this process looks for sagas that others have left to it: 10 ms to 1 hour, by default 1 s. */
         public Builder pollInterval(Duration time) {
-            pollInterval = within("poll-interval", time, Duration.ofMillis(10), HOUR);
+            pollInterval = SagaSetting.POLL_INTERVAL.check(time);
             return this;
         }
 
         /** Sets how long a remote step waits for its participant: 1 ms to 1 hour, by default 5 s. */
         public Builder callTimeout(Duration time) {
-            callTimeout = within("call-timeout", time, Duration.ofMillis(1), HOUR);
+            callTimeout = SagaSetting.CALL_TIMEOUT.check(time);
             return this;
         }
 
@@ -119,7 +109,7 @@ public final class SqlSagas {
          * shortest retention of all processes applies.
          */
         public Builder retention(Duration time) {
-            retention = within("retention", time, SECOND, Duration.ofDays(3_650));
+            retention = SagaSetting.RETENTION.check(time);
             return this;
         }
 
@@ -131,7 +121,7 @@ public final class SqlSagas {
 
         /** Sets after how many failures in a row a saga needs attention: 1 or more, by default 200. */
         public Builder maxAttempts(int attempts) {
-            maxAttempts = within("max-attempts", attempts, 1, Integer.MAX_VALUE);
+            maxAttempts = SagaSetting.MAX_ATTEMPTS.check(attempts);
             return this;
         }
 
@@ -140,13 +130,13 @@ public final class SqlSagas {
          * run, within the budget that all parts on the pool share; see {@code docs/production/overload.md}.
          */
         public Builder threads(int count) {
-            threads = Optional.of(within("threads", count, 1, MAX_THREADS));
+            threads = Optional.of(SagaSetting.THREADS.check(count));
             return this;
         }
 
         /** Sets how many calls run at once for each participant and each outside step: 1 to 1,000, by default 16. */
         public Builder permits(int count) {
-            permits = Optional.of(ShareLimit.exactly(within("permits", count, 1, MAX_THREADS)));
+            permits = Optional.of(ShareLimit.exactly(SagaSetting.PERMITS.check(count)));
             return this;
         }
 
@@ -163,7 +153,8 @@ public final class SqlSagas {
         Sagas open(PartContext context, Runnable afterClose) {
             SagaStore store = SagaStore.open(source, schema, context, true);
             ConnectionBudget budget = threads.isEmpty() ? store.executor().budget() : ConnectionBudget.NONE;
-            int usual = Math.min(DEFAULT_THREADS, budget.limits().usual());
+            int usual =
+                    Math.min(SagaSetting.THREADS.byDefault(), budget.limits().usual());
             SagaOptions options = new SagaOptions(
                     Map.copyOf(participants),
                     lease,
@@ -174,8 +165,9 @@ public final class SqlSagas {
                     maxAttempts,
                     budget,
                     threads.map(ShareLimit::exactly).orElseGet(() -> ShareLimit.withExtras(usual)),
-                    permits.orElseGet(() -> ShareLimit.withExtras(DEFAULT_PERMITS)),
-                    permits.orElseGet(() -> ShareLimit.growing(DEFAULT_PERMITS, store.executor()::connectionsInUse)),
+                    permits.orElseGet(() -> ShareLimit.withExtras(SagaSetting.PERMITS.byDefault())),
+                    permits.orElseGet(() ->
+                            ShareLimit.growing(SagaSetting.PERMITS.byDefault(), store.executor()::connectionsInUse)),
                     context.framework());
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
@@ -205,14 +197,6 @@ public final class SqlSagas {
                     SagaStore.open(source, schema, PartContext.alone(), false),
                     new SagaReports(observer)::changed,
                     atClose);
-        }
-
-        private static <T extends Comparable<T>> T within(String name, T value, T least, T most) {
-            if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-                throw new IllegalArgumentException(
-                        name + " must be between " + least + " and " + most + ", was " + value);
-            }
-            return value;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.assembly.PartContext;
@@ -40,18 +41,14 @@ import org.slf4j.LoggerFactory;
 public final class GuardedParticipantBuilder<P> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
-    private static final Duration MIN_TTL = Duration.ofMillis(10);
-    private static final Duration MIN_RETENTION = Duration.ofMinutes(1);
-    private static final Duration MAX_TTL = Duration.ofDays(1);
-
     private final DataSource dataSource;
     private final StepCodecs<P, ?> codecs;
     private final ParticipantBranches.Opener opener;
     private final Map<String, InquiryEndpoint> homes = new HashMap<>();
     private String name = "participant";
     private Optional<ShareLimit> threads = Optional.empty();
-    private Duration ttl = Duration.ofSeconds(10);
-    private Duration retention = Duration.ofDays(8);
+    private Duration ttl = ParticipantSetting.RESERVATION_TTL.byDefault();
+    private Duration retention = ParticipantSetting.RETENTION.byDefault();
     private Optional<String> schema = Optional.empty();
     private boolean asksNobody;
     private @Nullable TryLockOptions locking;
@@ -93,10 +90,7 @@ public final class GuardedParticipantBuilder<P> {
      * @param newThreads 1 or greater
      */
     public GuardedParticipantBuilder<P> threads(int newThreads) {
-        if (newThreads < 1) {
-            throw new IllegalArgumentException("threads must be 1 or greater, was " + newThreads);
-        }
-        threads = Optional.of(ShareLimit.exactly(newThreads));
+        threads = Optional.of(ShareLimit.exactly(ParticipantSetting.THREADS.check(newThreads)));
         return this;
     }
 
@@ -107,11 +101,7 @@ public final class GuardedParticipantBuilder<P> {
      * @param newTtl 10 ms to 1 day
      */
     public GuardedParticipantBuilder<P> reservationTtl(Duration newTtl) {
-        if (newTtl.compareTo(MIN_TTL) < 0 || newTtl.compareTo(MAX_TTL) > 0) {
-            throw new IllegalArgumentException(
-                    "reservationTtl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + newTtl);
-        }
-        ttl = newTtl;
+        ttl = ParticipantSetting.RESERVATION_TTL.check(newTtl);
         return this;
     }
 
@@ -124,11 +114,7 @@ public final class GuardedParticipantBuilder<P> {
      * @param newRetention 1 minute or longer
      */
     public GuardedParticipantBuilder<P> retention(Duration newRetention) {
-        if (newRetention.compareTo(MIN_RETENTION) < 0) {
-            throw new IllegalArgumentException(
-                    "retention must be " + MIN_RETENTION + " or longer, was " + newRetention);
-        }
-        retention = newRetention;
+        retention = ParticipantSetting.RETENTION.check(newRetention);
         return this;
     }
 

@@ -1,7 +1,8 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.ParticipantSetting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.ParticipantSteps;
@@ -17,7 +18,7 @@ import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
-/** Creates a coordinator and its log from settings. {@link TccCoordinator} lists the settings. */
+/** Creates a coordinator and its log from settings. */
 @SuppressWarnings("deprecation")
 public final class SettingsTccProvider implements TccProvider, ParticipantProvider, PartProvider<Tcc> {
     /** Called by {@link ServiceLoader}. */
@@ -53,14 +54,10 @@ public final class SettingsTccProvider implements TccProvider, ParticipantProvid
         GuardedParticipantBuilder<Q> builder = steps instanceof GuaranteedSteps<Q, R> outside
                 ? GuardedParticipant.outside(database, type, outside.steps(), outside.guarantee())
                 : GuardedParticipant.on(database, type, (TccSteps<Q, R>) steps);
-        try {
-            settings.integer("threads").ifPresent(builder::threads);
-            settings.duration("reservation-ttl").ifPresent(builder::reservationTtl);
-            settings.duration("retention").ifPresent(builder::retention);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigurationException(settings.fullKey(String.valueOf(e.getMessage())), e);
-        }
-        settings.text("schema").ifPresent(builder::schema);
+        ParticipantSetting.THREADS.find(settings).ifPresent(builder::threads);
+        ParticipantSetting.RESERVATION_TTL.find(settings).ifPresent(builder::reservationTtl);
+        ParticipantSetting.RETENTION.find(settings).ifPresent(builder::retention);
+        StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
         logs.forEach(builder::asks);
         return (logs.isEmpty() ? builder.asksNobody() : builder).open(settings.context());
     }

@@ -310,7 +310,7 @@ class TccCoordinatorTest {
     @Test
     void badSettings_areRefusedByTheirKey() {
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
-        refused(Map.of("coordkit.tcc.user", "sa"), "coordkit.tcc.jdbc-url");
+        refused(Map.of("coordkit.tcc.user", "sa"), "coordkit.tcc.log must be set");
         refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.retry-max", "PT0S"), "PT0S");
         refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.participants.p", "carrier://pigeon"), "carrier");
         refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.participants.p", "no uri"), "no uri");

@@ -192,10 +192,8 @@ public record RedisAddress(
         if (login.password().isPresent()) {
             return new RedisAddress(topology, tls, nodes, masterName, database, user, password, login);
         }
-        if (StoreSetting.USER
-                .after(keyStart)
-                .find(settings)
-                .isPresent()) { // the client would log in as the default user
+        // The client would log in as the default user.
+        if (StoreSetting.USER.after(keyStart).find(settings).isPresent()) {
             throw new ConfigurationException(settings.fullKey(keyStart + "user") + " is set, but no password. Set "
                     + settings.fullKey(keyStart + "password") + " or " + settings.fullKey(keyStart + "password-file"));
         }

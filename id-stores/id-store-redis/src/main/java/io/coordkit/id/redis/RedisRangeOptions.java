@@ -10,7 +10,6 @@ import io.coordkit.config.internal.SegmentSetting;
  *     1,000,000,000,000, default 1,000,000. A restart of Redis wastes at most this many ids
  */
 public record RedisRangeOptions(int step, long reserve) {
-    static final long MAX_RESERVE = 1_000_000_000_000L;
 
     /** Step 1000 and reserve 1,000,000. */
     public static final RedisRangeOptions DEFAULTS =

@@ -1,6 +1,7 @@
 package io.coordkit.id.redis;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.spi.RangeAllocatorProvider;
@@ -49,20 +50,21 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
     }
 
     private static RangeAllocator overFloor(Supplier<RedisConnection> opener, Settings settings) {
-        RedisRangeOptions defaults = RedisRangeOptions.DEFAULTS;
+        int step = SegmentSetting.STEP.get(settings);
         RedisRangeOptions options = new RedisRangeOptions(
-                settings.integer("step").orElse(defaults.step()),
-                settings.number("reserve", 1, RedisRangeOptions.MAX_RESERVE).orElse(defaults.reserve()));
-        String floorUri = settings.requireText("floor");
+                step, SegmentSetting.RESERVE.atLeast((long) step).get(settings));
         KeyPrefix prefix = KeyPrefix.of(settings, "");
         Map<String, String> inherited = new HashMap<>();
         for (String key : List.of("schema", "key-prefix")) {
             settings.text(key).ifPresent(value -> inherited.put(key, value));
         }
         Settings floorSettings = settings.below("floor").withDefaults(inherited);
-        RangeAllocator floor = RangeAllocators.open(
-                floorUri,
-                floorSettings.withContext(settings.context().orNamed("ids").below("floor")));
+        RangeAllocator floor = SegmentSetting.FLOOR.open(
+                settings,
+                floorUri -> RangeAllocators.open(
+                        floorUri,
+                        floorSettings.withContext(
+                                settings.context().orNamed("ids").below("floor"))));
         try {
             floorSettings.refuseUnread();
             RedisConnection redis = PrefixedConnection.of(opener.get(), prefix);

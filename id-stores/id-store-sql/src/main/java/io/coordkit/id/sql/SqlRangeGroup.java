@@ -3,6 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.CoordException;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.IdUnavailableException;
@@ -48,7 +49,6 @@ import javax.sql.DataSource;
  * <p>Thread-safe. Databases can be added at any time. The scheme is from Didi's TinyID (2018).
  */
 public final class SqlRangeGroup implements RangeAllocator, CounterSource {
-    private static final int MAX_LIMIT = 1024;
 
     private final int limit;
     private final SqlRangeOptions options;
@@ -73,9 +73,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
      *     {@code ID_GENERATOR}
      */
     public static SqlRangeGroup of(int limit, SqlRangeOptions options) {
-        if (limit < 1 || limit > MAX_LIMIT) {
-            throw new IllegalArgumentException("limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
-        }
+        SegmentSetting.DATABASES.check("limit", limit);
         if (options.table() != SqlRangeTable.ID_GENERATOR) {
             throw new IllegalArgumentException("several databases need the table "
                     + SqlRangeTable.ID_GENERATOR.settingName() + ", not "

@@ -1,10 +1,11 @@
 package io.coordkit.id.sql;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.spi.RangeAllocatorProvider;
 import io.coordkit.jdbc.internal.DriverLogin;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -35,16 +36,17 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
     @Override
     public RangeAllocator open(String uri, Settings settings) {
         DriverLogin login = DriverLogin.of(settings, "", uri);
-        Optional<String> schema = settings.text("schema");
-        Optional<Integer> limit = settings.integer("databases");
+        Optional<String> schema = StoreSetting.SCHEMA.find(settings);
+        Optional<Integer> limit = SegmentSetting.DATABASES.find(settings);
         String[] urls = BETWEEN_URLS.split(uri, -1);
         SqlRangeOptions options = options(settings);
         if (limit.isEmpty() && urls.length == 1) {
             return SqlRangeAllocator.open(IdDatabase.at(uri, login, schema, settings), options);
         }
         SqlRangeGroup group = SqlRangeGroup.of(
-                limit.orElseThrow(() -> new IllegalArgumentException("several databases need the setting databases,"
-                        + " the greatest number of databases that there can ever be. It must never change")),
+                limit.orElseThrow(() -> new IllegalArgumentException(
+                        "several databases need the setting " + SegmentSetting.DATABASES.key(settings)
+                                + ", the greatest number of databases that there can ever be. It must never change")),
                 options);
         for (int i = 0; i < urls.length; i++) {
             if (!urls[i].equals(REMOVED)) {
@@ -55,17 +57,16 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
     }
 
     private static SqlRangeOptions options(Settings settings) {
-        SqlRangeOptions options = SqlRangeOptions.DEFAULTS;
-        return options.withStep(settings.integer("step").orElse(options.step()))
-                .withTable(settings.choice("table", List.of(SqlRangeTable.values()), SqlRangeTable::settingName)
-                        .orElse(options.table()));
+        return SqlRangeOptions.DEFAULTS
+                .withStep(SegmentSetting.STEP.get(settings))
+                .withTable(SegmentSetting.TABLE_KIND.choice(settings, SqlRangeTable.class));
     }
 
     @Override
     public Optional<RangeAllocator> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
                 ? Optional.of(SqlRangeAllocator.open(
-                        IdDatabase.of(dataSource, settings.text("schema"), settings), options(settings)))
+                        IdDatabase.of(dataSource, StoreSetting.SCHEMA.find(settings), settings), options(settings)))
                 : Optional.empty();
     }
 }

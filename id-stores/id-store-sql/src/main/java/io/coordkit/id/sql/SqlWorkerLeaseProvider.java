@@ -1,6 +1,7 @@
 package io.coordkit.id.sql;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.spi.WorkerLeaseProvider;
 import io.coordkit.jdbc.internal.DriverLogin;
@@ -31,8 +32,8 @@ public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
     @Override
     public Optional<WorkerLeaseSource> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(
-                        SqlWorkerLeases.using(IdDatabase.of(dataSource, settings.text("worker-schema"), settings)))
+                ? Optional.of(SqlWorkerLeases.using(IdDatabase.of(
+                        dataSource, StoreSetting.SCHEMA.after("worker-").find(settings), settings)))
                 : Optional.empty();
     }
 }

@@ -3,6 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -82,7 +83,8 @@ public final class SqlWorkerLeases {
 
     static WorkerLeaseSource connect(String jdbcUrl, DriverLogin login, Settings settings) {
         return WorkerLeases.on(table(
-                IdDatabase.at(jdbcUrl, login, settings.text("worker-schema"), settings),
+                IdDatabase.at(
+                        jdbcUrl, login, StoreSetting.SCHEMA.after("worker-").find(settings), settings),
                 new UrlSource(jdbcUrl, login, RENEWAL_LIMIT, RENEWAL_LIMIT),
                 "The database " + JdbcUrl.place(jdbcUrl) + " of the worker leases"));
     }

@@ -2,6 +2,7 @@ package io.coordkit.console.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.LockSetting;
 import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.SecretMasking;
@@ -55,7 +56,7 @@ public final class LockSection implements Section, AutoCloseable {
     }
 
     private static LockClient open(Settings settings) {
-        String uri = settings.requireText("uri");
+        String uri = LockSetting.URI.get(settings);
         if (uri.toLowerCase(Locale.ROOT).startsWith("memory:")) {
             throw new ConfigurationException(settings.fullKey("uri") + " keeps the locks in the application's memory,"
                     + " where no other process sees them. Use the console inside the application");

@@ -2,6 +2,8 @@ package io.coordkit.txn.core.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.core.internal.files.DetachedFileLog;
@@ -23,9 +25,9 @@ public final class DetachedLogs {
      */
     public static LogAccess open(Settings settings) {
         String key = settings.fullKey("log");
-        String uri = settings.text("log").orElseGet(() -> settings.requireText("jdbc-url"));
+        String uri = TccSetting.LOG.find(settings).orElseGet(() -> TccSetting.JDBC_URL.get(settings));
         if (uri.startsWith("jdbc:")) {
-            return new DetachedSqlLog(key, uri, DriverLogin.of(settings, "", uri), settings.text("schema"));
+            return new DetachedSqlLog(key, uri, DriverLogin.of(settings, "", uri), StoreSetting.SCHEMA.find(settings));
         }
         try {
             return new DetachedFileLog(Path.of(URI.create(uri)));

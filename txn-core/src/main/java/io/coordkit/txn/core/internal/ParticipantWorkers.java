@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal;
 
+import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.internal.FairShares;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
  * thread. Thread-safe.
  */
 public final class ParticipantWorkers {
-    public static final int DEFAULT_THREADS = 8;
+    public static final int DEFAULT_THREADS = ParticipantSetting.THREADS.byDefault();
     private static final Duration OUTSIDE_REPEAT_WAIT = Duration.ofSeconds(2);
 
     private final Supplier<SharedPool> opener;
