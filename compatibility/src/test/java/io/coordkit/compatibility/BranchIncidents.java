@@ -40,7 +40,7 @@ final class BranchIncidents extends Incidents {
                 (step, price, number) -> {
                     hangIfDeadly(step.gid());
                     stalls.failIf(true);
-                    Effects.add(step.connection(), "seats " + step.gid(), number);
+                    Effects.add(step.connection(), "seats " + step.gid(), String.valueOf(number));
                 },
                 (step, price, number) -> Effects.add(step.connection(), "seats " + step.gid(), "cancel"));
         this.seats = new Participant("seats", GuardedParticipant.on(database, type("seats"), steps));
