@@ -7,13 +7,17 @@ import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.FreePort;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.Tcc;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.HttpEndpoints;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.TxnOrigin;
 import jakarta.servlet.Filter;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,6 +146,31 @@ class HttpRouteTest {
 
             assertThat(sql.queryForList("SELECT coordinator FROM coordkit_txn_coordinator", String.class))
                     .isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aLogWithAName_answersForItsWorkUnderDefault_butNotForAnotherMark() throws Exception {
+        try (ConfigurableApplicationContext running = start(Application.class);
+                InquiryEndpoint log = HttpEndpoints.inquiries(url("/coordkit"), HttpAccess.secret(SECRET))) {
+            running.getBean(Tcc.class)
+                    .begin("order-1")
+                    .timeout(PATIENCE)
+                    .awaitPhase2(PATIENCE)
+                    .run(tx -> tx.call(ParticipantType.of("echo", Codec.text(), Codec.text()), "book"))
+                    .orElseThrow();
+            BranchCall call =
+                    running.getBean(Echo.class).confirmed.values().iterator().next();
+            Function<String, Inquiry> from = coordinator ->
+                    new Inquiry("order-1", call.branch(), new TxnOrigin("default", coordinator, 1, call.deadline()));
+
+            assertThat(log.ask(from.apply(call.origin().coordinator())))
+                    .succeedsWithin(PATIENCE)
+                    .isInstanceOf(InquiryReply.Confirm.class);
+            assertThat(log.ask(from.apply("other/1#0000")))
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContaining("belongs to another transaction log");
         }
     }
 

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
@@ -245,6 +246,31 @@ class StuckPreparedBranchesTest {
                 }
             }
             assertThat(items(url)).hasSize(1);
+        }
+    }
+
+    @Test
+    void aThreePhaseBranchUnderDefault_doesNotEndAlone_becauseAnotherLogFails() throws Exception {
+        String url = database(Store.POSTGRESQL);
+        TxnOrigin origin = new TxnOrigin("default", "c/1#mark", 1, Instant.now());
+        try (XaParticipant<String> stock = participant(url)
+                .asks("default", inquiry -> new CompletableFuture<>())
+                .endsAlone(LONG)
+                .open()) {
+            send(stock, Operation.CAN_COMMIT, origin);
+            send(stock, Operation.PRE_COMMIT, origin);
+        }
+
+        AtomicInteger asked = new AtomicInteger();
+        try (XaParticipant<String> stock = participant(url)
+                .asks(
+                        "billing",
+                        inquiry -> CompletableFuture.failedStage(new IOException("failure " + asked.incrementAndGet())))
+                .endsAlone(Duration.ofMillis(100))
+                .open()) {
+            await("many inquiries", () -> asked.get() > 10);
+            assertThat(stock.endedAlone(1)).isEmpty();
+            send(stock, Operation.CANCEL, origin);
         }
     }
 
