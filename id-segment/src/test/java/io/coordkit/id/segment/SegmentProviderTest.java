@@ -62,7 +62,7 @@ class SegmentProviderTest {
     @Test
     void badSettings_areNamed() {
         assertRefused(Map.of(), "coordkit.ids.order.store must be set");
-        assertRefused(Map.of("jdbc-url", url(";WRITE_DELAY=0"), "step", "0"), "step", "'order'", "was 0");
+        assertRefused(Map.of("jdbc-url", url(";WRITE_DELAY=0"), "step", "0"), "coordkit.ids.order.step", "was '0'");
         assertRefused(Map.of("jdbc-url", url(";WRITE_DELAY=0"), "steps", "5"), "coordkit.ids.order.steps");
         assertRefused(
                 Map.of("store", url(";WRITE_DELAY=0"), "mode", "loose"), "order.mode", "strict, striped", "'loose'");
