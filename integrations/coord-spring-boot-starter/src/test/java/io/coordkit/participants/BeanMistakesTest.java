@@ -138,7 +138,7 @@ class BeanMistakesTest {
     static class UntypedSteps {
         @Bean
         ParticipantSteps<?, ?> card() {
-            return new OutsideBeanTest.Cards().card(new OutsideBeanTest.Payments());
+            return new OutsideBeanExample().card(new OutsideBeanTest.Payments());
         }
     }
 

@@ -3,7 +3,6 @@ package io.coordkit.participants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
-import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.spring.Participants;
 import io.coordkit.spring.internal.participant.ServedParticipants;
 import io.coordkit.txn.Codec;
@@ -40,7 +39,7 @@ class OutsideBeanTest {
             .withBean(DataSource.class, () -> source)
             .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source))
             .withBean(Payments.class, () -> payments)
-            .withUserConfiguration(Cards.class);
+            .withUserConfiguration(OutsideBeanExample.class, OtherSteps.class);
     private final ApplicationContextRunner runner =
             withoutLog.withPropertyValues("coordkit.tcc.log=app:database", "coordkit.tcc.home=home");
 
@@ -68,12 +67,7 @@ class OutsideBeanTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Cards {
-        @Bean
-        ParticipantSteps<Charge, String> card(Payments payments) {
-            return payments.withGuarantee(KeyGuarantee.repeatsAnswers(Duration.ofHours(23)));
-        }
-
+    static class OtherSteps {
         @Bean
         TccSteps<String, String> forABuilder() {
             return TccSteps.of(

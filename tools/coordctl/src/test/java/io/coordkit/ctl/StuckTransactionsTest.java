@@ -54,6 +54,7 @@ class StuckTransactionsTest {
     void aParticipantThatTheCoordinatorDoesNotKnow() {
         decideAndClose();
         shop.registered.remove("stock");
+        shop.set("tcc.lease", "PT2S").set("tcc.retry-max", "PT1S"); // shortens the wait for another coordinator
         try (Coordkit kit = shop.start()) {
             await("the mark", () -> !kit.tcc().admin().needingAttention(1).isEmpty());
         }
