@@ -54,7 +54,8 @@ class StuckTransactionsTest {
     void aParticipantThatTheCoordinatorDoesNotKnow() {
         decideAndClose();
         shop.registered.remove("stock");
-        shop.set("tcc.lease", "PT2S").set("tcc.retry-max", "PT1S"); // shortens the wait for another coordinator
+        // These settings shorten the wait for another coordinator.
+        shop.set("tcc.lease", "PT2S").set("tcc.retry-first", "PT1S").set("tcc.retry-max", "PT1S");
         try (Coordkit kit = shop.start()) {
             await("the mark", () -> !kit.tcc().admin().needingAttention(1).isEmpty());
         }
