@@ -9,6 +9,7 @@ import io.coordkit.config.internal.TccSetting;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -140,12 +141,16 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         if (given != null) {
             return StoreUri.using(given, what, providers, provider -> byClient.apply(provider, given), modules);
         }
-        StoreUri<P> uri = StoreUri.of("URI of " + what, url, providers, schemes, "http://stock:8080/coordkit", modules);
         try {
-            return byUri.apply(uri.provider(), new URI(uri.text()));
-        } catch (URISyntaxException e) { // its message has the URL, which may contain a secret
-            throw new ConfigurationException(
-                    "The URI of " + what + " is malformed: " + e.getReason() + " at index " + e.getIndex());
+            String text = new URI(url.strip()).toString();
+            StoreUri<P> uri =
+                    StoreUri.of("URI of " + what, text, providers, schemes, "http://stock:8080/coordkit", modules);
+            return byUri.apply(uri.provider(), URI.create(uri.text()));
+        } catch (URISyntaxException e) { // its message has the whole URL, which may contain a secret
+            String shown =
+                    JdbcUrl.place(url.replaceFirst("(?s)^(\\w+://)?.*@", "$1")).split("#", 2)[0];
+            throw new ConfigurationException("The URI '" + shown + "' of " + what + " is malformed: " + e.getReason()
+                    + " at index " + e.getIndex());
         }
     }
 
