@@ -1,5 +1,6 @@
 package io.coordkit.txn;
 
+import io.coordkit.txn.internal.OtherWorkException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,11 @@ public final class OutcomeUnknownException extends TxnException {
     /** Creates the exception for the transaction with that global id. */
     public OutcomeUnknownException(String gid, @Nullable Throwable cause) {
         super(
-                "The outcome of transaction '" + gid + "' is not known here, and it may be committed. Ask outcome(gid)"
-                        + " before you repeat the work under another gid",
+                cause instanceof OtherWorkException
+                        ? String.valueOf(cause.getMessage())
+                        : "The outcome of transaction '" + gid
+                                + "' is not known here, and it may be committed. Ask outcome(gid)"
+                                + " before you repeat the work under another gid",
                 cause);
         this.gid = gid;
     }

@@ -12,7 +12,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.Start;
 import io.coordkit.txn.coordinator.Terms;
-import io.coordkit.txn.core.internal.OtherWork;
+import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
@@ -180,7 +180,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
                     || writers.isEmpty();
             return applies
                     ? Coordinator.answer(earlier, value)
-                    : new Outcome.Unknown<>(gid, OtherWork.committed(gid, "in another database than " + writers));
+                    : new Outcome.Unknown<>(gid, new OtherWorkException(gid, "in another database than " + writers));
         } catch (TxnException e) {
             return new Outcome.Unknown<>(gid, e);
         }

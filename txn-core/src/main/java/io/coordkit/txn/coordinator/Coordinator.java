@@ -1,7 +1,5 @@
 package io.coordkit.txn.coordinator;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCause;

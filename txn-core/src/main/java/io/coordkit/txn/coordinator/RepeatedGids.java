@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.txn.core.internal.OtherWork;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnRecord;
 import java.util.Collection;
@@ -25,11 +26,11 @@ final class RepeatedGids {
         String gid = commit.gid();
         Optional<String> kind = runtime.threads().askLog(() -> runtime.log().otherKind(gid));
         if (kind.isPresent()) {
-            throw OtherWork.committed(gid, "as a transaction of the kind '" + kind.get() + "'");
+            throw new OtherWorkException(gid, "as a transaction of the kind '" + kind.get() + "'");
         }
         List<String> committed = participants(commit.branches());
         if (!committed.isEmpty() && !participants.isEmpty() && Collections.disjoint(committed, participants)) {
-            throw OtherWork.committed(gid, "with the participants " + committed + " instead of " + participants);
+            throw new OtherWorkException(gid, "with the participants " + committed + " instead of " + participants);
         }
     }
 
