@@ -25,6 +25,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -201,6 +202,36 @@ class OneBudgetTest {
             Patiently.await("the step has its whole share", PATIENCE.dividedBy(2), () -> shop.waitingForRow() == 5);
             answer.complete(true);
             job.rollback();
+        }
+    }
+
+    @Test
+    void deliveriesThatHangOutside_stopNoOtherDestination_whileTheApplicationUsesHalfThePool() throws Exception {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        CountDownLatch hanging = new CountDownLatch(9);
+        CountDownLatch delivered = new CountDownLatch(5);
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .set("coordkit.outbox.call-timeout", "10m")
+                        .destination("healthy", message -> delivered.countDown())
+                        .open()) {
+            List<Connection> held = new ArrayList<>();
+            while (held.size() < 5) {
+                held.add(shop.pool.getConnection());
+            }
+            for (String name : List.of("mail", "sms", "push")) {
+                kit.outbox().deliverTo(name, message -> {
+                    hanging.countDown();
+                    answer.get();
+                });
+                send(kit, name, 3);
+            }
+            assertThat(hanging.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+            send(kit, "healthy", 5);
+
+            assertThat(delivered.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            answer.complete(true);
         }
     }
 

@@ -3,12 +3,14 @@ package io.coordkit.internal.budget;
 import io.coordkit.internal.FairShares;
 import io.coordkit.internal.WorkGate;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The right of one call to use a connection. One thread uses it, and the lock of its budget guards the fields. */
 public final class BudgetPlace implements AutoCloseable {
+    private static final Duration TIME_TO_BORROW = Duration.ofMillis(100);
     private static final ThreadLocal<@Nullable BudgetPlace> CURRENT = new ThreadLocal<>();
 
     final BudgetShare share;
@@ -18,6 +20,9 @@ public final class BudgetPlace implements AutoCloseable {
 
     /** Whether the call is known to hold a connection. */
     boolean isHolding;
+
+    /** Whether it has got that connection, so that the pool counts it. Needs no lock. */
+    volatile boolean isConnected;
 
     boolean isBeyondLimit;
     long since;
@@ -85,7 +90,16 @@ public final class BudgetPlace implements AutoCloseable {
             }
             return transaction.run();
         } finally {
+            isConnected = false;
             budget.endHolding(this);
+        }
+    }
+
+    /** Notes that this thread's transaction has got its connection. */
+    public static void connected() {
+        BudgetPlace place = CURRENT.get();
+        if (place != null && place.isHolding) {
+            place.isConnected = true;
         }
     }
 
@@ -93,6 +107,11 @@ public final class BudgetPlace implements AutoCloseable {
     public static boolean needsSpareConnection() {
         BudgetPlace place = CURRENT.get();
         return place != null && place.isBeyondLimit;
+    }
+
+    /** Whether the call may be about to borrow a connection that the pool does not count yet. */
+    boolean mayStillBorrow(long now) {
+        return isHolding ? !isConnected : now - since < TIME_TO_BORROW.toNanos();
     }
 
     boolean isStalled(long now) {

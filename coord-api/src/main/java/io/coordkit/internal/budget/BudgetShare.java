@@ -46,12 +46,12 @@ public final class BudgetShare {
     /**
      * Compares the unseen calls with the pool. A quick call holds its connection only for a part of its time.
      *
-     * @param borrowed the connections in use, without the spare ones
-     * @param stalled how many of the unseen calls are stalled
+     * @param borrowed the connections in use, without the spare ones and those of steps
+     * @param slow how many of the unseen calls have had the time to borrow one
      */
-    void sample(int borrowed, long stalled) {
+    void sample(int borrowed, long slow) {
         if (unseen > 0) {
-            int change = 2 * borrowed < unseen || borrowed < stalled ? 1 : -1;
+            int change = 2 * borrowed < unseen || borrowed < slow ? 1 : -1;
             samplesOutside = Math.max(0, Math.min(2 * SAMPLES_FOR_OUTSIDE, samplesOutside + change));
         }
     }

@@ -101,7 +101,7 @@ public final class ConnectionBudget {
         Comparator<BudgetPlace> order = Comparator.<BudgetPlace>comparingInt(place -> place.share.used(limits))
                 .thenComparingLong(place -> place.share.lastTurn);
         while (!waiting.isEmpty()) {
-            int used = active.stream().mapToInt(share -> share.used(limits)).sum();
+            int used = used(pool, limits);
             BudgetPlace next = waiting.stream()
                     .filter(place -> mayStart(place, used, limits))
                     .min(order)
@@ -116,6 +116,20 @@ public final class ConnectionBudget {
             add(next);
             next.granted.release();
         }
+    }
+
+    /** Deliveries may hold no connections. So they count only as far as the pool shows borrowed ones. */
+    private int used(PoolLoad load, BudgetLimits limits) {
+        int certain = active.stream().mapToInt(share -> share.holding).sum();
+        int possible = active.stream().mapToInt(share -> share.used(limits)).sum();
+        if (possible == certain || !load.hasIdle()) {
+            return possible;
+        }
+        long now = System.nanoTime();
+        int coming = (int) running.stream()
+                .filter(each -> each.mayStillBorrow(now) && (each.isHolding || !each.share.callsOutside()))
+                .count();
+        return Math.max(certain, Math.min(possible, load.inUse() - load.kept() + coming));
     }
 
     private boolean mayStart(BudgetPlace place, int used, BudgetLimits limits) {
@@ -151,13 +165,15 @@ public final class ConnectionBudget {
             return;
         }
         lastSample = now;
-        // The places of steps are not subtracted, because a step may be on the spare connection, or between attempts.
-        int borrowed = Math.max(0, load.inUse() - load.kept());
+        // One of the steps may be on the spare connection.
+        int ofSteps = (int)
+                Math.max(0, running.stream().filter(each -> each.isConnected).count() - 1);
+        int borrowed = Math.max(0, load.inUse() - load.kept() - ofSteps);
         for (BudgetShare share : active) {
             share.sample(
                     borrowed,
                     running.stream()
-                            .filter(each -> each.share == share && !each.isHolding && each.isStalled(now))
+                            .filter(each -> each.share == share && !each.isHolding && !each.mayStillBorrow(now))
                             .count());
         }
     }

@@ -13,4 +13,7 @@ public interface PoolLoad {
 
     /** The number of borrowed connections, with the spare ones; 0 if that is unknown. */
     int inUse();
+
+    /** Whether the pool is known to have a free connection. Then no borrower waits unseen. */
+    boolean hasIdle();
 }

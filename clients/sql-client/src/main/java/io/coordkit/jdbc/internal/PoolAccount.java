@@ -60,4 +60,9 @@ final class PoolAccount implements PoolLoad {
     public int inUse() {
         return pool.inUse();
     }
+
+    @Override
+    public boolean hasIdle() {
+        return pool.hasIdle();
+    }
 }

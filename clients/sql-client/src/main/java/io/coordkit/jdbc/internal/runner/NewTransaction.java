@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -131,6 +132,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public void work() throws SQLException {
+        BudgetPlace.connected();
         result = work.run(local());
         local().requireWhole();
     }
