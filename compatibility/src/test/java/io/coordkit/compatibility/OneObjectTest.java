@@ -7,12 +7,14 @@ import static io.coordkit.compatibility.Bookshop.note;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.server.FreePort;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnException;
@@ -92,6 +94,19 @@ class OneObjectTest {
                         .as("threads belong to the opener")
                         .isGreaterThan(1);
             }
+        }
+    }
+
+    @Test
+    void aKitWithoutDeclaredParts_startsWhileItsDatabaseIsDown() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl("jdbc:postgresql://127.0.0.1:" + FreePort.find() + "/shop");
+            pool.setInitializationFailTimeout(-1);
+            long start = System.nanoTime();
+
+            Coordkit.on(pool).open().close();
+
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
         }
     }
 

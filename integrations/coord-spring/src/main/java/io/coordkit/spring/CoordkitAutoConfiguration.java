@@ -67,7 +67,7 @@ public class CoordkitAutoConfiguration {
                 new ApplicationClients(beans, environment),
                 CompositeObserver.of(observers.orderedStream().toList()),
                 threads,
-                new StartOrder(beans, environment));
+                new StartOrder(beans));
     }
 
     @Bean(LOCKS)

@@ -10,19 +10,20 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.stream.Stream;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.Lifecycle;
-import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * A coordinator with a fixed name replaces the running one of that name. So a start that is going to fail should fail
  * before that bean is created.
  */
-record StartOrder(ConfigurableListableBeanFactory beans, Environment environment) {
-    private static final int USUAL_PORT = 8080;
+record StartOrder(ConfigurableListableBeanFactory beans) {
+    /** By name, because Spring Boot 4 has it in an optional module. */
+    private static final String FACTORY = "org.springframework.boot.web.server.AbstractConfigurableWebServerFactory";
 
     void beforeNamedCoordinator() {
         requireFreePort();
@@ -49,10 +50,14 @@ record StartOrder(ConfigurableListableBeanFactory beans, Environment environment
         if (!(beans.getSingleton("webServerStartStop") instanceof Lifecycle server) || server.isRunning()) {
             return;
         }
-        Binder properties = Binder.get(environment);
-        int port = properties.bind("server.port", Integer.class).orElse(USUAL_PORT);
-        InetAddress address =
-                properties.bind("server.address", InetAddress.class).orElse(null);
+        Object factory = beans.getBeanProvider(ClassUtils.resolveClassName(FACTORY, beans.getBeanClassLoader()))
+                .getIfUnique();
+        if (factory == null) {
+            return;
+        }
+        BeanWrapperImpl properties = new BeanWrapperImpl(factory); // unlike server.port, it knows the customizers
+        int port = properties.getPropertyValue("port") instanceof Integer set ? set : 0;
+        InetAddress address = (InetAddress) properties.getPropertyValue("address");
         try {
             new ServerSocket(Math.max(0, port), 1, address).close();
         } catch (IOException e) {

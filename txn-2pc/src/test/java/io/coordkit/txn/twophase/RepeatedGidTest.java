@@ -121,7 +121,6 @@ class RepeatedGidTest {
     private static void assertOtherWork(Outcome<?> outcome, String difference) {
         assertThatThrownBy(outcome::orElseThrow)
                 .isInstanceOf(OutcomeUnknownException.class)
-                .cause()
                 .hasMessageContainingAll(difference, "a gid of its own");
     }
 }

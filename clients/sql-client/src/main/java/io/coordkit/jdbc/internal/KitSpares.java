@@ -2,27 +2,46 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
+import io.coordkit.time.Uninterruptibly;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
+import org.slf4j.LoggerFactory;
 
 /** Joins the {@link SpareConnections} for the parts that a kit opens later. Stateless. */
 public final class KitSpares implements PoolReserve {
+    private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
+    /** Continues in the background if the database is slow, because a kit without declared parts starts without it. */
     @Override
     public Runnable keep(DataSource source, PartContext context) {
         ConnectionBorrower client = new ConnectionBorrower(source, context);
+        CompletableFuture<List<SpareConnections.Share>> kept = CompletableFuture.supplyAsync(
+                () -> join(client, context), task -> client.threads().start("coordkit-open", task));
+        try {
+            Uninterruptibly.get(kept, MAX_WAIT);
+        } catch (ExecutionException | TimeoutException e) {
+            LoggerFactory.getLogger(KitSpares.class).debug("The kit starts without spare connections", e);
+        }
+        return () -> {
+            var unused = kept.thenAccept(
+                    shares -> shares.forEach(share -> share.release().run()));
+        };
+    }
+
+    private static List<SpareConnections.Share> join(ConnectionBorrower client, PartContext context) {
         List<SpareConnections.Share> kept = new ArrayList<>();
-        client.threads()
-                .call("coordkit-open", () -> KnownPool.started(source, context.poolSize()))
-                .ifPresent(pool -> {
-                    SpareConnections.join(client, pool, SqlExecutor.Use.STATEMENTS)
-                            .ifPresent(kept::add);
-                    // On a smaller pool, only parts that run the application's code take this one.
-                    if (SpareConnections.mostOf(pool.size()) >= SqlExecutor.Use.values().length) {
-                        SpareConnections.join(client, pool, SqlExecutor.Use.USER_CODE)
-                                .ifPresent(kept::add);
-                    }
-                });
-        return () -> kept.forEach(share -> share.release().run());
+        KnownPool.started(client.source(), context.poolSize()).ifPresent(pool -> {
+            SpareConnections.join(client, pool, SqlExecutor.Use.STATEMENTS).ifPresent(kept::add);
+            // On a smaller pool, only parts that run the application's code take this one.
+            if (SpareConnections.mostOf(pool.size()) >= SqlExecutor.Use.values().length) {
+                SpareConnections.join(client, pool, SqlExecutor.Use.USER_CODE).ifPresent(kept::add);
+            }
+        });
+        return kept;
     }
 }

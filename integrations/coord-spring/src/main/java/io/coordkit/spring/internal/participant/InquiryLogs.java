@@ -35,7 +35,7 @@ final class InquiryLogs implements AutoCloseable {
             if (hasTcc && name.equals(settings.home("tcc"))) {
                 throw new ConfigurationException(PREFIX + name + " has the name of this application's own log,"
                         + " which participants ask anyway. Remove these properties, or give each log a name of"
-                        + " its own by coordkit.tcc.home");
+                        + " its own by coordkit.name");
             }
             logs.put(TxnNames.home(name), Peer.log(log, opened));
         });
