@@ -74,8 +74,7 @@ class DoctorCommandTest {
                 .has("problem", "values", "coordkit.ids.a.store must be set")
                 .has("warning", "worker", "ids.b")
                 .has("problem", "start", "Unknown setting coordkit.tcc.pasword")
-                .has("warning", "home")
-                .has("problem", "logs", "same name");
+                .has("warning", "home", "coordkit.name");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.coordkit.config.internal.SagaSetting;
 import io.coordkit.config.internal.TccSetting;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.ctl.settings.ApplicationSettings;
+import io.coordkit.txn.internal.NamedLogs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,12 +58,7 @@ final class SettingsChecks {
                         () -> Stream.of("connectTimeout", "socketTimeout").forEach(name -> timeout(store, name)));
             }
         }
-        if (part.equals("two-phase") && application.has("tcc")) {
-            list.check(
-                    "logs",
-                    "The names of both coordinators and their logs fit together",
-                    () -> twoLogs(application.part("tcc"), settings));
-        }
+
         if (part.equals("participants") && application.has("tcc")) {
             list.check("retention", "Participants remember longer than the log", () -> {
                 Duration ofLog = TccSetting.RETENTION.get(application.part("tcc"));
@@ -85,30 +81,16 @@ final class SettingsChecks {
             }
         });
         list.check("home", "The log has a name", () -> {
-            if (settings.text("home").isEmpty()) {
+            if (TccSetting.HOME.get(settings).equals(NamedLogs.UNNAMED)) {
                 list.warn(
                         "The log has the default name, so participants cannot tell it from another log",
-                        "Set " + settings.fullKey("home") + " before the log is first used");
+                        "Set "
+                                + (application.has(part + ".participants") && part.equals("two-phase")
+                                        ? settings.fullKey("home")
+                                        : "coordkit.name")
+                                + ". For a log that is in use, see docs/production/service-names.md");
             }
         });
-    }
-
-    private void twoLogs(Settings one, Settings other) {
-        boolean isOneLog = log(one).equals(log(other)) && one.text("schema").equals(other.text("schema"));
-        if (isOneLog && one.text("name").isPresent() && one.text("name").equals(other.text("name"))) {
-            list.problem(
-                    "Both coordinators have the same name on one log, so the second one stops the first",
-                    "Give each coordinator its own name");
-        }
-        if (!isOneLog && one.text("home").isPresent() && one.text("home").equals(other.text("home"))) {
-            list.warn(
-                    "Two logs have the same name, so a participant could ask the wrong one",
-                    "Give each log its own home");
-        }
-    }
-
-    private static Optional<String> log(Settings settings) {
-        return settings.text("log").or(() -> settings.text("jdbc-url"));
     }
 
     /** All these pools have at least 8 connections by default. */
