@@ -268,7 +268,7 @@ public class MistakesTest {
                             "twophase.internal.database.OpenDatabase",
                             named("openWhenAvailable"),
                             MethodCall.invoke(named("open").and(takesArguments(3)))
-                                    .withAllArguments())),
+                                    .withArgument(0, 1, 2))),
             mistake(
                     "lists nothing that waits",
                     "X48",

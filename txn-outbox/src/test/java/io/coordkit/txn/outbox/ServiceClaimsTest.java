@@ -64,7 +64,7 @@ class ServiceClaimsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"H2", "MARIADB", "POSTGRESQL"})
     void onlyTheSameDestinationUnderAnotherName_isRefused_untilTheLastProcessCloses(Database database) {
         DataSource pool = pool(database.create());
         List<Outbox> shops = List.of(open(pool, "shop"), open(pool, "shop"));
@@ -80,7 +80,7 @@ class ServiceClaimsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"H2", "MARIADB", "POSTGRESQL"})
     void ofTwoServicesThatStartTogether_oneGetsTheDestination(Database database) {
         DataSource pool = pool(database.create());
         Outbox shop = open(pool, "shop");

@@ -82,7 +82,7 @@ class H2SagaGuardTest extends GuardCases {
     void theBuilder_checksItsLimits() {
         GuardedSagaParticipantBuilder builder = guarded(ParticipantType.of("stock", Codec.text(), Codec.bytes()));
         assertThatThrownBy(() -> builder.threads(0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> builder.retention(Duration.ofMinutes(9))).hasMessageContaining("10 minutes");
+        assertThatThrownBy(() -> builder.retention(Duration.ofMinutes(9))).hasMessageContaining("between PT10M and");
         assertThatThrownBy(() -> builder.schema("missing").open()).hasMessageContaining("does not exist");
     }
 
