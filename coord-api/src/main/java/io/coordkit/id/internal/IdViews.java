@@ -21,7 +21,7 @@ public final class IdViews {
         /**
          * Returns a view that connects to the store at its first use.
          *
-         * @param settings are {@linkplain PartContext#isReadOnly read-only}
+         * @param settings are marked as read-only
          */
         IdView view(String tag, Settings settings);
     }
