@@ -13,9 +13,13 @@ import javax.sql.DataSource;
  * What a part knows beside the texts of its settings. The released interfaces of providers take only {@link Settings}, so
  * the settings carry it.
  *
- * @param part such as {@code locks} or {@code ids.order.floor}; empty if the application opens the part by itself
+ * <p>This is no record, because the javadoc of JDK 17 crashes on public methods that take an internal record.
  */
-public record PartContext(ServiceDescription service, String part, Purpose purpose) {
+public final class PartContext {
+    private final ServiceDescription service;
+    private final String part;
+    private final Purpose purpose;
+
     /** Why a part is opened. */
     public enum Purpose {
         RUN,
@@ -26,6 +30,21 @@ public record PartContext(ServiceDescription service, String part, Purpose purpo
         INSPECT,
         /** As {@link #INSPECT}, only to check the settings. Tables may be missing. */
         CHECK
+    }
+
+    PartContext(ServiceDescription service, String part, Purpose purpose) {
+        this.service = service;
+        this.part = part;
+        this.purpose = purpose;
+    }
+
+    public ServiceDescription service() {
+        return service;
+    }
+
+    /** Such as {@code locks} or {@code ids.order.floor}; empty if the application opens the part by itself. */
+    public String part() {
+        return part;
     }
 
     /** For a part that the application opens by itself. */
