@@ -1,9 +1,11 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.CoordException;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.DatabaseStartFailure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
@@ -28,7 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SqlClient {
     private static final Logger log = LoggerFactory.getLogger(SqlClient.class);
-    private static final SqlRetryPolicy AT_START = SqlRetryPolicy.afterContention(Duration.ofSeconds(2));
+    private static final SqlRetryPolicy AT_START =
+            new SqlRetryPolicy(Duration.ofSeconds(2), 1, SqlClient::isWorthAnotherStart);
 
     private final ConnectionBorrower connections;
     private final String database;
@@ -54,7 +57,7 @@ public final class SqlClient {
         this.sameDatabase = new SameDatabase(sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE));
     }
 
-    /** Finds, creates or checks a part's tables. */
+    /** Finds, creates or checks a part's tables. It may run several times. */
     @FunctionalInterface
     public interface Start<T> {
         T run(SqlSession session, TableCatalog tables) throws SQLException;
@@ -86,9 +89,9 @@ public final class SqlClient {
     public <T> T inspect(Optional<String> schema, Start<T> start) {
 
         try {
-            return sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+            return AT_START.run(attempt -> sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session ->
-                            start.run(session, TableCatalog.of(session, schema).inspected(part.isCheck())));
+                            start.run(session, TableCatalog.of(session, schema).inspected(part.isCheck()))));
         } catch (SQLException e) {
             throw DatabaseStartFailure.of(database, e);
         }
@@ -105,6 +108,18 @@ public final class SqlClient {
             part.usesTables(url, tables.names());
             return result;
         });
+    }
+
+    /**
+     * Pools and spare connections are not checked right after a use, so a connection may be from before a restart of
+     * the database. If the data source gives no connection at all, it has already waited as long as its user wants.
+     */
+    private static boolean isWorthAnotherStart(Exception failure) {
+        if (failure instanceof CoordException || failure instanceof NoConnectionException) {
+            return false;
+        }
+        SqlFailureKind kind = SqlFailureKind.of(failure);
+        return kind.isContention() || kind == SqlFailureKind.LOST_CONNECTION;
     }
 
     /**
