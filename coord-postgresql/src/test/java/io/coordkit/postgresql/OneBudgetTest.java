@@ -235,6 +235,32 @@ class OneBudgetTest {
         }
     }
 
+    /** During the outside calls, the pool shows no connections, so more deliveries begin than the budget has places. */
+    @Test
+    void deliveriesThatWriteAfterAnOutsideCall_stayInTheBudget() throws Exception {
+        CountDownLatch calls = new CountDownLatch(8);
+        try (PooledShop shop = new PooledShop(10);
+                Coordkit kit = withParticipants(Coordkit.on(shop.pool)).open();
+                Connection job = shop.lockStock()) {
+            Destination carrier = message -> {
+                calls.countDown();
+                calls.await();
+                kit.inbox("carrier").once(message.id(), connection -> execute(connection, TAKE));
+            };
+            send(kit, "parcels", 4);
+            send(kit, "letters", 4);
+            kit.outbox().deliverTo("parcels", carrier);
+            kit.outbox().deliverTo("letters", carrier);
+
+            assertOthersWork(shop, kit, 6);
+            assertThat(shop.waitingForRow()).isLessThanOrEqualTo(7);
+
+            job.rollback();
+            kit.awaitIdle(PATIENCE);
+            assertThat(shop.number("SELECT n FROM stock")).isEqualTo(-8);
+        }
+    }
+
     @Test
     void messagesFromAnotherService_takeAPlaceForTheirInbox() throws Exception {
         try (PooledShop shop = new PooledShop(10);

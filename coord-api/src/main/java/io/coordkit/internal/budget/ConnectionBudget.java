@@ -184,17 +184,22 @@ public final class ConnectionBudget {
                 : BudgetShare.forDeliveries();
     }
 
-    /** Notes that a delivery borrows a connection, and waits unless it has counted. False after an interrupt. */
+    /**
+     * Notes that a delivery borrows a connection. It waits if others have got its place during an outside call. Returns
+     * false after an interrupt.
+     */
     boolean beginHolding(BudgetPlace place) {
-        if (!isLimited()) {
+        if (pool == null) {
             return true;
         }
         synchronized (this) {
             BudgetShare share = place.share;
+            BudgetLimits limits = limits();
             boolean hasCounted =
-                    remove(place) && !share.callsOutside() && share.holding + share.unseen < limits().perKind();
+                    remove(place) && !share.callsOutside() && share.holding + share.unseen < limits.perKind();
+            boolean isExpected = place.mayStillBorrow(System.nanoTime());
             place.isHolding = true;
-            if (hasCounted) {
+            if (hasCounted && (isExpected || mayStart(place, used(pool, limits), limits))) {
                 add(place);
                 return true;
             }
