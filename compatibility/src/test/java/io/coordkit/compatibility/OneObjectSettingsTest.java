@@ -22,6 +22,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.net.InetSocketAddress;
 import java.net.URL;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -156,6 +157,20 @@ class OneObjectSettingsTest {
 
         Jdbi.create(shop.pool).useHandle(db -> db.execute(refusal.substring(refusal.indexOf("DELETE"))));
         service("shop").open().close();
+    }
+
+    @Test
+    void theHomeOfTcc_doesNotClaimTheLogOfTwoPhaseCommit() {
+        for (String home : List.of("ORDERS", "BILLING")) {
+            Jdbi.create(shop.pool).useHandle(db -> db.execute("CREATE SCHEMA " + home));
+            try (Coordkit kit = Coordkit.on(shop.pool)
+                    .set("coordkit.tcc.home", home)
+                    .set("coordkit.tcc.schema", home)
+                    .open()) {
+                kit.twoPhase().resolve(home);
+                assertThat(kit.twoPhase().outcome("ORDERS")).isPresent();
+            }
+        }
     }
 
     static Stream<Arguments> mistakes() {

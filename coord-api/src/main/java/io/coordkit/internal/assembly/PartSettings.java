@@ -89,7 +89,9 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
      * that log on purpose. With {@code Coordkit.on}, nobody has chosen the log, so a service without a name is checked too.
      */
     public Optional<String> ownerOfLog(String part) {
-        if (part.equals("two-phase") && all().text("two-phase.home").isPresent()) {
+        boolean onlyTccIsNamed = serviceName().isEmpty() && !home("tcc").equals(NamedLogs.UNNAMED);
+        if (part.equals("two-phase")
+                && (onlyTccIsNamed || all().text("two-phase.home").isPresent())) {
             return Optional.empty();
         }
         return service.database == null ? serviceName() : Optional.of(home("tcc"));

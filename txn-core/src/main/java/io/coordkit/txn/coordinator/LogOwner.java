@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.txn.core.internal.PermanentEntry;
+import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnLog;
 import java.util.Optional;
@@ -25,7 +26,7 @@ final class LogOwner {
 
     /** A service without a name stores nothing, so that it can get its name later. */
     static void claim(TxnLog log, String service) {
-        if (!service.equals("default")) {
+        if (!service.equals(NamedLogs.UNNAMED)) {
             require(ENTRY.write(log, service, "owner/1"), service);
         }
     }
