@@ -41,7 +41,7 @@ public final class SingleRuns {
     /**
      * Creates the runs of one service.
      *
-     * @param outcomes reads a decision, like {@link TxnService#outcome}
+     * @param outcomes reads a decision, like {@link TxnService#outcome}. It may throw an {@link OtherWorkException}
      * @param nanos a monotonic clock
      */
     public SingleRuns(Function<String, Optional<TxnStatus>> outcomes, LongSupplier nanos) {
@@ -61,7 +61,14 @@ public final class SingleRuns {
         if (wait.isNegative() || wait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException("wait must be between zero and " + MAX_WAIT + ", was " + wait);
         }
-        long end = nanos.getAsLong() + wait.toNanos();
+        try {
+            return runOrShare(gid, nanos.getAsLong() + wait.toNanos(), work);
+        } catch (OtherWorkException e) {
+            throw new OutcomeUnknownException(gid, e);
+        }
+    }
+
+    private Outcome<Void> runOrShare(String gid, long end, TxnService.Run work) throws InterruptedException {
         Turn mine = new Turn();
         while (true) {
             Turn other = turns.putIfAbsent(gid, mine);
@@ -130,6 +137,9 @@ public final class SingleRuns {
     private TxnStatus awaitDecision(Outcome.Unknown<?> unknown, long end) {
         Throwable cause = unknown.cause();
         for (int polls = 1; !Thread.currentThread().isInterrupted(); polls++) {
+            if (cause instanceof OtherWorkException) {
+                break; // the commit in the log is not the outcome of this run
+            }
             try {
                 Optional<TxnStatus> status = outcomes.apply(unknown.gid());
                 if (status.isPresent()) {

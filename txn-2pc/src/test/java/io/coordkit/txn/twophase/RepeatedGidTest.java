@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,6 +90,7 @@ class RepeatedGidTest {
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"), insert("a"))), "'tcc'");
         assertOtherWork(coordinator.begin("one").run(tx -> "only own writes", (connection, value) -> {}), "'tcc'");
+        assertOtherWork(() -> coordinator.runOnce("one", PATIENCE, () -> fail("the work has run")), "'tcc'");
         coordinator.resolve("one"); // with one phase, the database now has an outcome too
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
 
@@ -114,12 +116,21 @@ class RepeatedGidTest {
                     throw new SQLException("failed");
                 }),
                 "[refund]");
+        TxnService.Run overtaken = () -> {
+            run(coordinator, "three", tx -> tx.enlist("sale", new byte[0])).orElseThrow();
+            return run(coordinator, "three", tx -> write(tx, insert("c")));
+        };
+        assertOtherWork(() -> coordinator.runOnce("three", PATIENCE, overtaken), "[sale] instead of [shop]");
 
         assertThat(shop.items()).containsExactly("a");
     }
 
     private static void assertOtherWork(Outcome<?> outcome, String difference) {
-        assertThatThrownBy(outcome::orElseThrow)
+        assertOtherWork(outcome::orElseThrow, difference);
+    }
+
+    private static void assertOtherWork(ThrowingCallable run, String difference) {
+        assertThatThrownBy(run)
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContainingAll(difference, "a gid of its own");
     }

@@ -19,7 +19,7 @@ public abstract class CoordinatedService implements TxnService {
     private final Coordinator coordinator;
 
     @SuppressWarnings("this-escape") // nothing is called before runOnce
-    private final SingleRuns singleRuns = new SingleRuns(this::outcome, System::nanoTime);
+    private final SingleRuns singleRuns = new SingleRuns(this::outcomeOfThisKind, System::nanoTime);
 
     /**
      * @param coordinator is closed together with this service
@@ -39,6 +39,15 @@ public abstract class CoordinatedService implements TxnService {
     public Outcome<Void> runOnce(String gid, Duration wait, Run work) throws InterruptedException {
         coordinator.requireReady(); // during an outage, reading the log would keep every caller waiting
         return singleRuns.run(gid, wait, work);
+    }
+
+    /** Refuses the commit of another kind of transaction. The participants are unknown until the work has run. */
+    private Optional<TxnStatus> outcomeOfThisKind(String gid) {
+        Optional<TxnStatus> decided = outcome(gid);
+        if (decided.isPresent() && decided.get().state().isCommit()) {
+            coordinator.requireSameKind(gid);
+        }
+        return decided;
     }
 
     @Override

@@ -155,6 +155,10 @@ public final class Coordinator implements AutoCloseable {
         return commit.isPresent();
     }
 
+    void requireSameKind(String gid) {
+        RepeatedGids.requireSameKind(runtime, gid);
+    }
+
     /** Returns the outcome of a transaction that was already decided when the caller ran it again. */
     public static <T> Outcome<T> answer(TxnStatus decided, T value) {
         return decided.state().isCommit()

@@ -24,13 +24,18 @@ final class RepeatedGids {
      */
     static void requireSameWork(CoordinatorRuntime runtime, TxnRecord commit, Collection<String> participants) {
         String gid = commit.gid();
-        Optional<String> kind = runtime.threads().askLog(() -> runtime.log().otherKind(gid));
-        if (kind.isPresent()) {
-            throw new OtherWorkException(gid, "as a transaction of the kind '" + kind.get() + "'");
-        }
+        requireSameKind(runtime, gid);
         List<String> committed = participants(commit.branches());
         if (!committed.isEmpty() && !participants.isEmpty() && Collections.disjoint(committed, participants)) {
             throw new OtherWorkException(gid, "with the participants " + committed + " instead of " + participants);
+        }
+    }
+
+    /** As {@link #requireSameWork}, for a run whose participants are unknown. */
+    static void requireSameKind(CoordinatorRuntime runtime, String gid) {
+        Optional<String> kind = runtime.threads().askLog(() -> runtime.log().otherKind(gid));
+        if (kind.isPresent()) {
+            throw new OtherWorkException(gid, "as a transaction of the kind '" + kind.get() + "'");
         }
     }
 
