@@ -627,13 +627,14 @@ abstract class XaParticipantContract {
 
     @Test
     void X33_whileTheLogAnswersAnotherProcess_itIsNotAlone() throws Exception {
-        Duration patience = Duration.ofSeconds(2);
+        // In this time, the other process must scan twice, open a connection, and store the log's first answer.
+        Duration patience = Duration.ofSeconds(6);
         open(() -> true, builder -> builder.endsAlone(patience));
         XaParticipant<String> cutOff = open(builder -> builder.endsAlone(patience));
         deadline = Instant.now().plusSeconds(1);
         reachable = false;
         vote(cutOff, false);
-        LockSupport.parkNanos(patience.multipliedBy(2).toNanos()); // the log answers "undecided" all the time
+        LockSupport.parkNanos(patience.plusSeconds(2).toNanos()); // the log answers "undecided" all the time
         assertThat(prepared()).isEqualTo(1);
         endWhatIsPrepared();
         assertThat(cutOff.endedAlone(10)).isEmpty();
