@@ -40,7 +40,8 @@ public interface TxnService extends AutoCloseable {
      * @return {@link Outcome.Committed} or {@link Outcome.Aborted}. It has no value, because the log stores none
      * @throws OutcomeUnknownException if the wait ends without a decision. An interrupt ends the wait too, and the
      *     thread stays interrupted. Call this method again later. It is also thrown if {@linkplain Outcome.Unknown other
-     *     work} has committed the gid. Unless {@code work} has run, only another kind of transaction shows that
+     *     work} has committed the gid. If {@code work} is skipped, this method notices other work only if one
+     *     transaction is TCC and the other a two-phase commit
      * @throws TxnException if the log cannot be read at first, for example a {@link LogUnavailableException}. The work of
      *     this caller has not run then
      * @throws IllegalStateException if this method is called inside its own work, or inside the body of a transaction

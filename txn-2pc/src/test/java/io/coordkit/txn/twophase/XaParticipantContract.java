@@ -634,7 +634,7 @@ abstract class XaParticipantContract {
         deadline = Instant.now().plusSeconds(1);
         reachable = false;
         vote(cutOff, false);
-        LockSupport.parkNanos(patience.plusSeconds(2).toNanos()); // the log answers "undecided" all the time
+        LockSupport.parkNanos(patience.multipliedBy(2).toNanos()); // the log answers "undecided" all the time
         assertThat(prepared()).isEqualTo(1);
         endWhatIsPrepared();
         assertThat(cutOff.endedAlone(10)).isEmpty();
