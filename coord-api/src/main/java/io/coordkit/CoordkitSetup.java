@@ -3,6 +3,7 @@ package io.coordkit;
 import io.coordkit.internal.assembly.Assembly;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.Saga;
 import io.coordkit.txn.ParticipantSteps;
@@ -85,10 +86,18 @@ public final class CoordkitSetup {
         return this;
     }
 
-    /** Delivers this service's messages for that name to code in this process. */
+    /**
+     * Delivers this service's messages for that name to code in this process. A message is deleted when the code
+     * returns, so use {@link #asyncDestination} for a client that returns a future.
+     */
     public CoordkitSetup destination(String name, Destination destination) {
         unopened().addDestination(name, destination);
         return this;
+    }
+
+    /** Delivers these messages through a client that returns a future. A message stays until its future has succeeded. */
+    public CoordkitSetup asyncDestination(String name, AsyncDestination destination) {
+        return destination(name, destination);
     }
 
     /**
@@ -116,6 +125,11 @@ public final class CoordkitSetup {
     public CoordkitSetup serve(String name, Destination destination) {
         unopened().addServed(name, destination);
         return this;
+    }
+
+    /** As {@link #serve(String, Destination)}, for code that returns a future. The sender gets its outcome. */
+    public CoordkitSetup serveAsync(String name, AsyncDestination destination) {
+        return serve(name, destination);
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.coordkit.outbox;
 
+import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +23,27 @@ public final class Message {
     private final byte[] bytes;
     private final int attempt;
     private final String traceparent;
+    private final Map<String, String> headers;
 
-    private Message(String id, String destination, @Nullable String key, byte[] bytes, int attempt, String trace) {
+    private Message(
+            String id,
+            String destination,
+            @Nullable String key,
+            byte[] bytes,
+            int attempt,
+            String trace,
+            Map<String, String> headers) {
         this.id = id;
         this.destination = destination;
         this.key = key;
         this.bytes = bytes;
         this.attempt = attempt;
         this.traceparent = trace;
+        this.headers = headers;
     }
 
     /**
-     * Returns the first attempt of a message without a trace. For transports, and for tests of destinations.
+     * Returns the first attempt of a message without a trace or headers. For transports, and for tests of destinations.
      *
      * @param id 1 to 64 printable ASCII characters without spaces
      * @throws IllegalArgumentException if an argument is outside the limits of {@link Outbox#send}
@@ -45,9 +56,10 @@ public final class Message {
                 MessageLimits.name("id", id),
                 MessageLimits.name("destination", destination),
                 key,
-                MessageLimits.bytes("message", bytes).clone(),
+                MessageLimits.content(bytes).clone(),
                 1,
-                "");
+                "",
+                Map.of());
     }
 
     /** Returns a copy with this {@link #attempt}, which must be 1 or greater. */
@@ -55,13 +67,22 @@ public final class Message {
         if (number < 1) {
             throw new IllegalArgumentException("attempt must be 1 or greater, was " + number);
         }
-        return new Message(id, destination, key, bytes, number, traceparent);
+        return new Message(id, destination, key, bytes, number, traceparent, headers);
     }
 
     /** Returns a copy with this {@link #traceparent}. A malformed value counts as no trace. */
     public Message withTraceparent(String value) {
         return new Message(
-                id, destination, key, bytes, attempt, TRACEPARENT.matcher(value).matches() ? value : "");
+                id, destination, key, bytes, attempt, TRACEPARENT.matcher(value).matches() ? value : "", headers);
+    }
+
+    /**
+     * Returns a copy that has these {@link #headers} in place of its own.
+     *
+     * @throws IllegalArgumentException if they are outside the limits of {@link Outbox#withHeaders}
+     */
+    public Message withHeaders(Map<String, String> all) {
+        return new Message(id, destination, key, bytes, attempt, traceparent, MessageHeaders.checked(all));
     }
 
     /** The same in every delivery of this message. No other message has it, in any database. */
@@ -77,6 +98,11 @@ public final class Message {
     /** The key that orders this message. Empty if it was sent without a key. */
     public Optional<String> key() {
         return Optional.ofNullable(key);
+    }
+
+    /** The headers from {@link Outbox#withHeaders}, in the order of their names. Unmodifiable. */
+    public Map<String, String> headers() {
+        return headers;
     }
 
     /** Returns a copy of the content. */
@@ -103,7 +129,7 @@ public final class Message {
         return traceparent;
     }
 
-    /** Leaves out the key and the content, which may be personal data. */
+    /** Leaves out the key, the headers and the content, which may be personal data. */
     @Override
     public String toString() {
         return "Message " + id + " to '" + destination + "' (" + bytes.length + " bytes, attempt " + attempt + ")";

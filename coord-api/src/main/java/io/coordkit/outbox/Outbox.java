@@ -1,8 +1,8 @@
 package io.coordkit.outbox;
 
-import io.coordkit.txn.Codec;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,43 +16,21 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Not promised.</b> A message can arrive twice, also after later messages of its key. An {@link Inbox} hides such
  * duplicates. Thread-safe.
  */
-public interface Outbox extends AutoCloseable {
+public interface Outbox extends MessageWriter, AutoCloseable {
 
     /**
-     * Writes a message in the connection's open transaction. The connection must lead to the database of this outbox.
-     * This process need not know the destination; any process that knows it delivers the message.
+     * Returns a writer whose messages have these {@linkplain Message#headers headers}. It is cheap, so each message can
+     * have its own. This outbox does not change.
      *
-     * <p>A key stays locked until the transaction ends. So transactions with the same key wait for each other. They can
-     * deadlock if they use several keys in different orders.
-     *
-     * @param destination 1 to 64 printable ASCII characters without spaces
-     * @param key 1 to 255 bytes in UTF-8; null if the order does not matter
-     * @param message at most {@link Message#MAX_BYTES}
-     * @return the {@link Message#id}
-     * @throws IllegalStateException if the connection is in auto-commit mode or leads to another database, or this
-     *     outbox is closed
-     * @throws SQLException if the database fails. Roll the transaction back
+     * @param headers at most 32, whose names and values have at most 2,048 bytes in UTF-8 together. A name has 1 to 64
+     *     printable ASCII characters without spaces, and keeps its case. {@code traceparent} and names that begin with
+     *     {@code coordkit-} are reserved. A value is any text
+     * @throws IllegalArgumentException if the headers are outside these limits
+     * @throws io.coordkit.ConfigurationException if the tables have no column for headers. The text names the script
+     * @throws UnsupportedOperationException if this outbox is not Coordkit's, and does not implement headers
      */
-    String send(Connection connection, String destination, @Nullable String key, byte[] message) throws SQLException;
-
-    /** As {@link #send(Connection, String, String, byte[])}, for an object that the codec converts to bytes. */
-    default <T> String send(Connection connection, String destination, @Nullable String key, Codec<T> codec, T message)
-            throws SQLException {
-        return send(connection, destination, key, codec.write(message));
-    }
-
-    /**
-     * As {@link #send(Connection, String, String, byte[])}, in this thread's current transaction. That is the
-     * transaction of {@link #inTransaction}, or Spring's transaction on the data source of this outbox.
-     *
-     * @throws IllegalStateException if there is no such transaction
-     * @throws io.coordkit.txn.TxnException if the database fails. Roll the transaction back
-     */
-    String send(String destination, @Nullable String key, byte[] message);
-
-    /** As {@link #send(String, String, byte[])}, for an object that the codec converts to bytes. */
-    default <T> String send(String destination, @Nullable String key, Codec<T> codec, T message) {
-        return send(destination, key, codec.write(message));
+    default MessageWriter withHeaders(Map<String, String> headers) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement withHeaders");
     }
 
     /**
@@ -81,6 +59,11 @@ public interface Outbox extends AutoCloseable {
      * @throws io.coordkit.BackendUnreachableException if the database does not answer that check
      */
     void deliverTo(String name, Destination destination);
+
+    /** As {@link #deliverTo}, for a client that returns a future. A message stays until its future has succeeded. */
+    default void deliverToAsync(String name, AsyncDestination destination) {
+        deliverTo(name, destination);
+    }
 
     /**
      * Returns the inbox of a receiver, in the database of this outbox. Each receiver has its own set of ids.

@@ -6,6 +6,7 @@ import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.Destination;
+import io.coordkit.outbox.internal.AttachedStages;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -101,7 +102,7 @@ final class KitServer implements WorkGate.Owner {
         ApplicationFramework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
         return message -> gate.enter().run(() -> {
             kitStart.get();
-            code.deliver(message);
+            AttachedStages.deliver(code, message);
             WorkGate.requireNotExpired();
             return message;
         });

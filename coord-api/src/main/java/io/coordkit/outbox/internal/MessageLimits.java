@@ -3,17 +3,21 @@ package io.coordkit.outbox.internal;
 import io.coordkit.internal.LogText;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.Codec;
+import java.util.Objects;
 
-/** Checks the parts of messages. Each method throws an {@link IllegalArgumentException} that names the limit. */
+/** Checks the parts of messages. Outside a limit, each method throws an {@link IllegalArgumentException}. */
 public final class MessageLimits {
     private static final int MAX_NAME = 64;
     private static final int MAX_KEY = 255;
     private static final Codec<String> TEXT = Codec.text();
+    private static final String NO_CONTENT = "message must not be null. Send an empty one instead. For a tombstone in"
+            + " Kafka, give the destination a function that turns it into a record without a value";
 
     private MessageLimits() {}
 
     /** Checks and returns the name of a destination or a receiver, or the id of a message. */
     public static String name(String field, String name) {
+        Objects.requireNonNull(name, () -> field + " must not be null");
         if (name.isEmpty() || name.length() > MAX_NAME || !name.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
             throw new IllegalArgumentException(field + " must be 1 to " + MAX_NAME
                     + " printable ASCII characters without spaces, was '" + LogText.brief(name) + "'");
@@ -34,6 +38,21 @@ public final class MessageLimits {
                     field + " must be 1 to " + MAX_KEY + " bytes in UTF-8, had " + text.length() + " characters");
         }
         return bytes;
+    }
+
+    /** Checks and returns the content of a message. */
+    public static byte[] content(byte[] message) {
+        return bytes("message", Objects.requireNonNull(message, NO_CONTENT));
+    }
+
+    /** Returns the bytes of a message. Only the codec knows whether it can write null. */
+    public static <T> byte[] content(Codec<T> codec, T message) {
+        try {
+            return codec.write(message);
+        } catch (NullPointerException e) {
+            Objects.requireNonNull(message, NO_CONTENT);
+            throw e;
+        }
     }
 
     /** Checks and returns the content of a message, or a stored result. */

@@ -113,7 +113,7 @@ public final class ServedDestinations {
     private Message deliver(Destination destination, Message message) {
         try {
             return gate.enter().run(() -> {
-                destination.deliver(message);
+                AttachedStages.deliver(destination, message);
                 SharedPool.answered();
                 WorkGate.requireNotExpired();
                 return message;

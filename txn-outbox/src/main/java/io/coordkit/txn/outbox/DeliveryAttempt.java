@@ -8,8 +8,8 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
+import io.coordkit.outbox.internal.AttachedStages;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,9 +72,8 @@ final class DeliveryAttempt {
 
     private void send(Message message) throws Exception {
         if (target.destination() instanceof AsyncDestination async) {
-            var stage = parts.framework().call(target.name(), () -> async.send(message));
-            var unused = Objects.requireNonNull(stage, "The destination has returned null instead of a stage")
-                    .whenComplete((result, failure) -> answered(unwrapped(failure)));
+            var stage = parts.framework().call(target.name(), () -> AttachedStages.send(async, message));
+            var unused = stage.whenComplete((result, failure) -> answered(unwrapped(failure)));
         } else {
             parts.framework().call(target.name(), () -> CallLimit.announce(limit, () -> deliver(message)));
             answered(null);
@@ -82,7 +81,7 @@ final class DeliveryAttempt {
     }
 
     private boolean deliver(Message message) throws Exception {
-        target.destination().deliver(message);
+        AttachedStages.deliver(target.destination(), message);
         WorkGate.requireNotExpired();
         return true;
     }
