@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class Jackson2Codec<T> extends JsonCodec<T> {
     private final ObjectMapper mapper;
     private final ObjectReader reader;
-    private final ObjectReader exactReader;
+    private final ObjectReader skippingReader;
     private final ObjectWriter writer;
     private final ObjectWriter partWriter;
 
@@ -47,16 +48,24 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
                 .setPolymorphicTypeValidator(new NoClassIds())
                 .registerModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()));
         JavaType javaType = mapper.constructType(type);
-        reader = mapper.readerFor(javaType)
-                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-        exactReader = reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        reader = configured(mapper.reader()).forType(javaType);
+        // Few types need this reader, so it examines its type only at the first use.
+        skippingReader = configured(mapper.copy()
+                        .setConfig(mapper.getDeserializationConfig().without(MapperFeature.USE_GETTERS_AS_SETTERS))
+                        .reader())
+                .without(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
+                .forType(javaType);
         // Double.toString gives other digits for some numbers since Java 19. Jackson's own algorithm does not change.
         writer = mapper.writerFor(javaType).with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER);
         partWriter = mapper.writer()
                 .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .without(SerializationFeature.WRAP_ROOT_VALUE);
+    }
+
+    private static ObjectReader configured(ObjectReader reader) {
+        return reader.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
     }
 
     @Override
@@ -70,8 +79,9 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
 
     @Override
     @Nullable
-    T parse(String json, boolean isExact) throws IOException {
-        return (isExact ? exactReader : reader).readValue(json);
+    T parse(String json, boolean isExact, boolean skipsGetters) throws IOException {
+        ObjectReader chosen = skipsGetters ? skippingReader : reader;
+        return (isExact ? chosen.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : chosen).readValue(json);
     }
 
     @Override

@@ -15,6 +15,7 @@ import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
@@ -32,7 +33,7 @@ import tools.jackson.databind.module.SimpleModule;
 final class Jackson3Codec<T> extends JsonCodec<T> {
     private final ObjectMapper mapper;
     private final ObjectReader reader;
-    private final ObjectReader exactReader;
+    private final ObjectReader skippingReader;
     private final ObjectWriter writer;
     private final ObjectWriter partWriter;
 
@@ -46,16 +47,25 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
                 .addModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()))
                 .build();
         JavaType javaType = mapper.constructType(type);
-        reader = mapper.readerFor(javaType)
-                .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
-        exactReader = reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        reader = configured(mapper.reader()).forType(javaType);
+        // Few types need this reader, so it examines its type only at the first use.
+        skippingReader = configured(mapper.rebuild()
+                        .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
+                        .build()
+                        .reader())
+                .without(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
+                .forType(javaType);
         // Double.toString gives other digits for some numbers since Java 19. Jackson's own algorithm does not change.
         writer = mapper.writerFor(javaType).with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER);
         partWriter = mapper.writer()
                 .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .without(SerializationFeature.WRAP_ROOT_VALUE);
+    }
+
+    private static ObjectReader configured(ObjectReader reader) {
+        return reader.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
     }
 
     @Override
@@ -69,8 +79,9 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
 
     @Override
     @Nullable
-    T parse(String json, boolean isExact) {
-        return (isExact ? exactReader : reader).readValue(json);
+    T parse(String json, boolean isExact, boolean skipsGetters) {
+        ObjectReader chosen = skipsGetters ? skippingReader : reader;
+        return (isExact ? chosen.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : chosen).readValue(json);
     }
 
     @Override

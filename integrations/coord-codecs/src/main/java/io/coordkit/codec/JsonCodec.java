@@ -40,8 +40,29 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
      */
     abstract String print(Object value, boolean isRoot) throws IOException;
 
-    /** @param isExact whether a number with a point or an exponent is refused for an integer */
-    abstract @Nullable T parse(String json, boolean isExact) throws IOException;
+    /**
+     * @param isExact whether a number with a point or an exponent is refused for an integer
+     * @param skipsGetters whether a collection or map with neither a setter nor a field of its name is skipped. Otherwise
+     *     the mapper may fill the object that the getter returns
+     */
+    abstract @Nullable T parse(String json, boolean isExact, boolean skipsGetters) throws IOException;
+
+    /**
+     * A getter may return a list that it keeps, or one that it computes, and only an attempt tells them apart. A
+     * computed list cannot be filled, but it has its contents again when the other properties are read.
+     */
+    private @Nullable T parse(String json, boolean isExact) throws IOException {
+        try {
+            return parse(json, isExact, false);
+        } catch (IOException | RuntimeException e) {
+            T value = parse(json, isExact, true);
+            String read = value == null ? "" : show(value);
+            if (read.isEmpty() || !JsonTokens.keepsContents(json, read)) {
+                throw e;
+            }
+            return value;
+        }
+    }
 
     abstract MapperView view(Class<?> type) throws IOException;
 

@@ -25,6 +25,8 @@ final class JsonTokens {
     private static final Pattern TOKEN =
             Pattern.compile("\"(?<text>(?:[^\"\\\\]++|\\\\.)*+)\"(?<colon>\\s*+:)?|(?:-?\\d[\\d.eE+-]*+)|[{}]");
 
+    private static final Pattern FILLED = Pattern.compile("\\s*+[\\[{]\\s*+[^\\]}]");
+
     /** @param path the names of the members around the number, from the outside in */
     private record Named(List<String> path, BigDecimal number) {}
 
@@ -39,6 +41,33 @@ final class JsonTokens {
             }
         }
         return names;
+    }
+
+    /**
+     * Whether each array and object that was sent with contents still has some. Members that the reader does not know
+     * do not count.
+     *
+     * @param read the JSON of the object that was read from {@code sent}
+     */
+    static boolean keepsContents(String sent, String read) {
+        Map<String, Integer> before = filledMembers(sent);
+        return filledMembers(read).entrySet().stream()
+                .allMatch(after -> after.getValue() >= before.getOrDefault(after.getKey(), 0));
+    }
+
+    /** Counts for each name how often its value is an array or an object with contents. */
+    private static Map<String, Integer> filledMembers(String json) {
+        Map<String, Integer> counts = new HashMap<>();
+        Matcher filled = FILLED.matcher(json);
+        for (Matcher token = TOKEN.matcher(json); token.find(); ) {
+            if (token.group("colon") != null) {
+                counts.merge(
+                        token.group("text"),
+                        filled.region(token.end(), json.length()).lookingAt() ? 1 : 0,
+                        Integer::sum);
+            }
+        }
+        return counts;
     }
 
     /** Returns the text with one notation for equal numbers. For example, 19.0 and 1.9e1 become 19. */
