@@ -2,6 +2,7 @@ package io.coordkit;
 
 import io.coordkit.internal.assembly.Assembly;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
@@ -198,6 +199,19 @@ public final class CoordkitSetup {
     /** As {@link #set}, for many settings, such as those of a file. It also takes their client objects. */
     public CoordkitSetup settings(CoordkitConfig config) {
         config.addTo(unopened());
+        return this;
+    }
+
+    /**
+     * Runs each step and delivery of this service inside the hook, which can set its tenant or user.
+     *
+     * @throws ConfigurationException if the service has a hook already
+     */
+    public CoordkitSetup hook(StepHook hook) {
+        if (unopened().hook != null) {
+            throw new ConfigurationException("hook(...) was called twice, but a kit has only one hook. Combine them");
+        }
+        declared.hook = HookRunner.of(hook);
         return this;
     }
 

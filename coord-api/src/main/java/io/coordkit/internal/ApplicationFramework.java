@@ -1,6 +1,7 @@
 package io.coordkit.internal;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.StepHook;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,6 +40,11 @@ public interface ApplicationFramework {
      */
     default <T> T call(String name, Callable<T> work) throws Exception {
         return work.call();
+    }
+
+    /** Returns the hook of the application that has this data source, once this thread's work may use it. */
+    default Optional<StepHook> hook(DataSource source) {
+        return Optional.empty();
     }
 
     /**

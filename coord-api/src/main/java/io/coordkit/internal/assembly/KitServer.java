@@ -5,6 +5,7 @@ import io.coordkit.Coordkit;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.AttachedStages;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -14,6 +15,7 @@ import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.ServiceLoader;
@@ -100,9 +102,13 @@ final class KitServer implements WorkGate.Owner {
     /** So the kit's close waits for a running delivery before it closes the parts that the delivery uses. */
     private Destination behindGate(String name, Destination code) {
         ApplicationFramework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
+        HookRunner hook = declared.hookOn(Objects.requireNonNull(declared.database));
         return message -> gate.enter().run(() -> {
             kitStart.get();
-            AttachedStages.deliver(code, message);
+            hook.run(message, () -> {
+                AttachedStages.deliver(code, message);
+                return true;
+            });
             WorkGate.requireNotExpired();
             return message;
         });

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Stores;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.MessageLimits;
@@ -87,6 +88,9 @@ public final class ServiceDescription {
     /** Null for the framework on the class path. */
     public @Nullable ApplicationFramework framework;
 
+    /** Null for the hook of the framework on the class path. */
+    public @Nullable HookRunner hook;
+
     /** The name from the code. {@link PartSettings#serviceName} also knows the setting. */
     public @Nullable String name;
 
@@ -113,6 +117,15 @@ public final class ServiceDescription {
         settings.forEach((key, value) -> values.put(key.substring(PREFIX.length()), value));
         clients.putAll(objects);
         return this;
+    }
+
+    /** Returns the hook for a part on this data source. */
+    public HookRunner hookOn(DataSource source) {
+        if (hook != null) {
+            return hook;
+        }
+        ApplicationFramework found = ApplicationFramework.onClassPath();
+        return new HookRunner(() -> found.hook(source));
     }
 
     /** Returns a copy without the declarations. */

@@ -10,6 +10,7 @@ import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.spring.internal.BeanNames;
+import io.coordkit.spring.internal.HookBean;
 import io.coordkit.spring.internal.StoreHealth;
 import io.coordkit.spring.internal.locked.LockedConfiguration;
 import io.coordkit.spring.internal.participant.ServedParticipants;
@@ -66,6 +67,7 @@ public class CoordkitAutoConfiguration {
                 SettingSource.readAndWarn(environment),
                 new ApplicationClients(beans, environment),
                 CompositeObserver.of(observers.orderedStream().toList()),
+                HookBean.runner(beans),
                 threads,
                 new StartOrder(beans));
     }

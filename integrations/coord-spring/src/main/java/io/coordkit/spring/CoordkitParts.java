@@ -9,6 +9,7 @@ import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.TxnService;
@@ -26,6 +27,7 @@ final class CoordkitParts {
     private final Map<String, String> settings;
     private final ApplicationClients clients;
     private final CoordObserver observer;
+    private final HookRunner hook;
     private final Threads threads;
     private final StartOrder order;
     private final Stores stores = new Stores();
@@ -35,11 +37,13 @@ final class CoordkitParts {
             Map<String, String> settings,
             ApplicationClients clients,
             CoordObserver observer,
+            HookRunner hook,
             Threads threads,
             StartOrder order) {
         this.settings = settings;
         this.clients = clients;
         this.observer = observer;
+        this.hook = hook;
         this.threads = threads;
         this.order = order;
         new PartSettings(ServiceDescription.of(settings)).refuseUnknownParts();
@@ -120,6 +124,7 @@ final class CoordkitParts {
         });
         ServiceDescription service = new ServiceDescription(null).addSettings(settings, used);
         service.observer = observer;
+        service.hook = hook;
         service.stores = stores;
         return service;
     }

@@ -5,6 +5,7 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.ApplicationManagers;
 import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.spring.internal.HookBean;
 import io.coordkit.spring.internal.ManagerListeners;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -56,6 +57,13 @@ class LifecycleConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ApplicationWork coordkitWork(ConfigurableListableBeanFactory beans) {
         return new ApplicationWork(beans);
+    }
+
+    @Bean(HookBean.NAME)
+    @Lazy(false)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static HookBean hookBean(ConfigurableListableBeanFactory beans) {
+        return new HookBean(beans, beans.getBean("coordkitWork", ApplicationWork.class));
     }
 
     /** Coordinators and participants complete unfinished work, even if no caller ever needs them. */

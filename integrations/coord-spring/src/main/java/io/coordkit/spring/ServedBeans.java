@@ -3,9 +3,11 @@ package io.coordkit.spring;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.spring.internal.HookBean;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ record ServedBeans(BeanFactory beans, Binder properties) {
     Map<String, Destination> destinations() {
         CallTraces traces = new CallTraces(CallTraces.DELIVERY, beans);
 
+        HookRunner hook = HookBean.runner(beans);
         Map<String, Destination> served = new TreeMap<>();
         for (String name :
                 properties.bind(DESTINATIONS, Bindable.listOf(String.class)).orElseGet(List::of)) {
@@ -44,8 +47,10 @@ record ServedBeans(BeanFactory beans, Binder properties) {
                     name,
                     message -> traces.call(name, () -> {
                         work.admitThisThread();
-                        destination.deliver(message);
-                        return true;
+                        return hook.run(message, () -> {
+                            destination.deliver(message);
+                            return true;
+                        });
                     }));
         }
         return served;

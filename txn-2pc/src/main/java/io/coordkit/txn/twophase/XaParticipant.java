@@ -3,8 +3,10 @@ package io.coordkit.txn.twophase;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.StepHook;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
@@ -124,7 +126,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
                 : ThreePhaseBranches.open(database, asked, parts.alone, scheduler, threads, parts.askEvery);
         ParticipantCodes codes = new ParticipantCodes(database);
         ParticipantPreparation<P> work = new ParticipantPreparation<>(
-                database, guard, codes, parts.work, parts.reader, parts.readOnly, threePhase, scheduler);
+                database, guard, codes, parts.workInHook(), parts.reader, parts.readOnly, threePhase, scheduler);
         this.votes = new BranchVotes(database.name(), work, parts.homes.keySet(), parts.database.maxConnections());
         this.completion =
                 new ParticipantCompletion(database, guard, codes, votes, parts.readOnly, retention, threePhase);
@@ -253,6 +255,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
         private Duration retention = Duration.ofDays(8);
         private @Nullable Duration alone;
         private Optional<String> schema = Optional.empty();
+        private HookRunner hook = HookRunner.NONE;
         private boolean readOnly;
         private @Nullable TryLockOptions locking;
 
@@ -367,6 +370,26 @@ public final class XaParticipant<P> implements BranchEndpoint {
                 LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
             locking = new TryLockOptions(client, wait, call -> names.apply(ParticipantPreparation.read(reader, call)));
             return this;
+        }
+
+        /**
+         * Runs the work of each branch inside the hook. Neither a kit's hook nor a bean applies to this participant. Its
+         * connections come from a pool of its own, so the hook cannot choose or prepare them.
+         */
+        public Builder<P> hook(StepHook newHook) {
+            hook = HookRunner.of(newHook);
+            return this;
+        }
+
+        private XaStep.Work<P> workInHook() {
+            HookRunner chosen = hook;
+            return (step, request) -> {
+                BranchCall call = step.call();
+                chosen.run(call.participant(), call.gid(), () -> ParticipantPreparation.read(reader, call), () -> {
+                    work.run(step, request);
+                    return true;
+                });
+            };
         }
 
         /**

@@ -99,7 +99,7 @@ public final class GuardedSagaParticipantBuilder {
         runner.reserve();
         SqlExecutor database = runner.executor();
         SagaGuardTable table = new SagaGuardTable(found.dialect(), found.table(), logic.name());
-        SagaGuard guard = new SagaGuard(table, runner, logic, retention);
+        SagaGuard guard = new SagaGuard(table, runner, client.hook(), logic, retention);
         ConnectionBudget budget = threads.isEmpty() ? database.budget() : ConnectionBudget.NONE;
         ShareLimit limit = threads.orElseGet(() -> ParticipantWorkers.limitOn(budget));
         ParticipantWorkers workers = new ParticipantWorkers(

@@ -38,14 +38,25 @@ record ParticipantLogic<Q, R>(
         }
     }
 
-    /** Returns the result as bytes; empty if the type has none. */
-    Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
-        Q request;
+    Q request(SagaCall call) {
         try {
-            request = PayloadChecks.readNew(type.request(), call.request().toByteArray());
+            return PayloadChecks.readNew(type.request(), call.request().toByteArray());
         } catch (IOException e) {
             throw unsupported(call + " has a request that cannot be read: " + e.getMessage());
         }
+    }
+
+    Q storedRequest(SagaCall call, SagaGuardRow row) {
+        try {
+            return type.request().read(row.request().map(Payload::toByteArray).orElse(new byte[0]));
+        } catch (IOException e) {
+            throw unreadable(call, e);
+        }
+    }
+
+    /** Returns the result as bytes; empty if the type has none. */
+    Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
+        Q request = request(call);
         Optional<R> result = lend(
                 local,
                 call,
@@ -68,9 +79,8 @@ record ParticipantLogic<Q, R>(
             throw unsupported(call + " cannot be compensated, because the participant is irreversible. Let no step"
                     + " after it abort the saga");
         }
+        Q request = storedRequest(call, row);
         try {
-            Q request =
-                    type.request().read(row.request().map(Payload::toByteArray).orElse(new byte[0]));
             R result = type.result().isPresent() && row.result().isPresent()
                     ? type.result().get().read(row.result().get().toByteArray())
                     : null;
@@ -83,7 +93,7 @@ record ParticipantLogic<Q, R>(
                 }
             });
         } catch (IOException e) {
-            throw new UncheckedIOException(call + ": the stored request or result cannot be read", e);
+            throw unreadable(call, e);
         }
     }
 
@@ -92,6 +102,10 @@ record ParticipantLogic<Q, R>(
             throws SQLException {
         local.protect(mark);
         return GuardedCalls.refusingForbidden(call, () -> local.lend(logic));
+    }
+
+    private static UncheckedIOException unreadable(SagaCall call, IOException cause) {
+        return new UncheckedIOException(call + ": the stored request or result cannot be read", cause);
     }
 
     private static RefusedException unsupported(String reason) {

@@ -9,6 +9,7 @@ import io.coordkit.internal.LogText;
 import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.Saga;
@@ -45,6 +46,7 @@ final class SagaEngine {
     final SagaReports reports;
     final LocalSteps localSteps;
     final UserCodeRunner runner;
+    final HookRunner hook;
     final WorkGate gate = WorkGate.forStartedWork("The engine of the sagas");
     final SagaDispatcher dispatcher;
     final SagaAdmin admin;
@@ -71,6 +73,7 @@ final class SagaEngine {
         this.options = options;
         this.reports = new SagaReports(observer);
         this.runner = new UserCodeRunner(store.client(), options.framework());
+        this.hook = store.client().hook();
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
         this.admin = new SqlSagaAdmin(store, this::changed, () -> {});

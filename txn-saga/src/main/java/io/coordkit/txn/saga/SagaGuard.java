@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.saga.spi.SagaCall;
@@ -36,20 +37,33 @@ import java.util.Optional;
 final class SagaGuard {
     private final SagaGuardTable table;
     private final UserCodeRunner runner;
+    private final UserCodeRunner plain;
+    private final HookRunner hook;
     private final ParticipantLogic<?, ?> logic;
     private final Duration oldestCall;
     private final InstantSource clock = InstantSource.system();
 
-    SagaGuard(SagaGuardTable table, UserCodeRunner runner, ParticipantLogic<?, ?> logic, Duration retention) {
+    SagaGuard(
+            SagaGuardTable table,
+            UserCodeRunner runner,
+            HookRunner hook,
+            ParticipantLogic<?, ?> logic,
+            Duration retention) {
         this.table = table;
         this.runner = runner;
+        this.plain = runner.withoutFramework();
+        this.hook = hook;
         this.logic = logic;
         this.oldestCall = retention.dividedBy(2);
     }
 
     TryReply act(SagaCall call) throws SQLException {
         try {
-            return actOnce(call, SagaGuardRow.DONE, local -> runAction(local, call));
+            return hook.run(
+                    logic.name(),
+                    call.sagaId(),
+                    () -> logic.request(call),
+                    () -> actOnce(runner, call, SagaGuardRow.DONE, local -> runAction(local, call)));
         } catch (RefusedException e) {
             BranchReply.Refused refusal = e.toReply();
             return refusal.code() == BranchReply.Code.BUSINESS && !call.isForwardOnly()
@@ -71,7 +85,7 @@ final class SagaGuard {
                         refusal.code(), Decision.abort(refusal.reason()).reason())
                 .withBusinessCode(refusal.businessCode());
         try {
-            return actOnce(call, SagaGuardRow.REFUSED, local -> {
+            return actOnce(plain, call, SagaGuardRow.REFUSED, local -> {
                 table.storeRefusal(local.sql(), call, cut);
                 return TryReply.of(cut);
             });
@@ -80,8 +94,9 @@ final class SagaGuard {
         }
     }
 
-    private TryReply actOnce(SagaCall call, int state, UserCodeRunner.Work<TryReply> first) throws SQLException {
-        return runner.run(call.sagaId(), local -> {
+    private TryReply actOnce(UserCodeRunner chosen, SagaCall call, int state, UserCodeRunner.Work<TryReply> first)
+            throws SQLException {
+        return chosen.run(call.sagaId(), local -> {
             SagaGuardRow row = insertOrRead(local, call, state).orElse(null);
             return row == null
                     ? first.run(local)
@@ -91,18 +106,43 @@ final class SagaGuard {
 
     TryReply compensate(SagaCall call) throws SQLException {
         try {
-            return runner.run(call.sagaId(), local -> {
-                Optional<SagaGuardRow> row = insertOrRead(local, call, SagaGuardRow.COMPENSATED);
-                Optional<TryReply> obstacle = row.flatMap(found -> found.obstacle(call, logic.name()));
-                if (obstacle.isEmpty() && row.isPresent() && row.get().state() == SagaGuardRow.DONE) {
-                    table.storeCompensated(local.sql(), call);
-                    logic.compensate(local, call, mark(call), row.get());
-                }
-                return obstacle.orElse(SagaGuardRow.done(Optional.empty()));
-            });
+            return hook.hasHook() ? compensateInHook(call) : compensateOnce(call);
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
         }
+    }
+
+    /** The call has no request. A first transaction reads the stored one, or else keeps a late action from running. */
+    private TryReply compensateInHook(SagaCall call) throws SQLException {
+        Optional<SagaGuardRow> row =
+                plain.run(call.sagaId(), local -> insertOrRead(local, call, SagaGuardRow.COMPENSATED));
+        return row.isPresent() && needsCompensation(call, row.get())
+                ? hook.run(
+                        logic.name(),
+                        call.sagaId(),
+                        () -> logic.storedRequest(call, row.get()),
+                        () -> compensateOnce(call))
+                : compensated(call, row);
+    }
+
+    private TryReply compensateOnce(SagaCall call) throws SQLException {
+        return runner.run(call.sagaId(), local -> {
+            Optional<SagaGuardRow> row = insertOrRead(local, call, SagaGuardRow.COMPENSATED);
+            if (row.isPresent() && needsCompensation(call, row.get())) {
+                table.storeCompensated(local.sql(), call);
+                logic.compensate(local, call, mark(call), row.get());
+            }
+            return compensated(call, row);
+        });
+    }
+
+    private boolean needsCompensation(SagaCall call, SagaGuardRow row) {
+        return row.state() == SagaGuardRow.DONE
+                && row.obstacle(call, logic.name()).isEmpty();
+    }
+
+    private TryReply compensated(SagaCall call, Optional<SagaGuardRow> row) {
+        return row.flatMap(found -> found.obstacle(call, logic.name())).orElse(SagaGuardRow.done(Optional.empty()));
     }
 
     private Optional<SagaGuardRow> insertOrRead(LocalTransaction local, SagaCall call, int state) throws SQLException {

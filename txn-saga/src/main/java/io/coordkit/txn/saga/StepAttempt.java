@@ -124,13 +124,17 @@ final class StepAttempt<I> {
 
     private <J, R> Optional<SagaChange> call(SagaStep<J, R> step) throws Exception {
         if (step.code() instanceof StepCode.Local<J, R> local) {
-            return Optional.of(engine.localSteps.run(
-                    row, connection -> local(step, local, new StepScope.InTransaction(stored, connection))));
+            return Optional.of(inHook(() -> engine.localSteps.run(
+                    row, connection -> local(step, local, new StepScope.InTransaction(stored, connection)))));
         }
         return engine.store(
                 step.code() instanceof StepCode.Outside<J, R> outside
-                        ? outside(step, outside)
+                        ? inHook(() -> outside(step, outside))
                         : remote((StepCode.Remote<J, ?, R>) step.code()));
+    }
+
+    private <T> T inHook(WorkGate.Work<T, Exception> code) throws Exception {
+        return engine.hook.run(saga.name(), row.id(), this::<Object>input, code);
     }
 
     private <J, R> SagaChange local(SagaStep<J, R> step, StepCode.Local<J, R> code, SagaContext.Local scope)
@@ -196,8 +200,8 @@ final class StepAttempt<I> {
             success = new LateSuccess(row, true);
             return change;
         }
-        TryReply reply =
-                call.act(Payload.of(type.request().write(code.request().apply(new StepScope(stored), input()))));
+        Q request = inHook(() -> code.request().apply(new StepScope(stored), input()));
+        TryReply reply = call.act(Payload.of(type.request().write(request)));
         if (reply.reply() instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.BUSINESS) {
             return refused(refusal, false);
         }

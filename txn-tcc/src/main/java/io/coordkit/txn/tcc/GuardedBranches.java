@@ -2,6 +2,8 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
@@ -9,6 +11,7 @@ import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import java.sql.SQLException;
@@ -18,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs each call in one local transaction with its {@link TccGuard}, and repeats it after a deadlock. Thread-safe. */
 final class GuardedBranches implements ParticipantBranches {
+    private final String name;
+    private final HookRunner hook;
     private final UserCodeRunner runner;
+    private final UserCodeRunner plain;
     private final TccGuard<?, ?> guard;
     private final ReservationTable reservations;
     private final PurgeRateLimit pace;
@@ -33,7 +39,10 @@ final class GuardedBranches implements ParticipantBranches {
             TccGuard<?, ?> guard,
             TccGuardColumns layout,
             PurgeRateLimit pace) {
+        this.name = runtime.name();
+        this.hook = runtime.client().hook();
         this.runner = runner;
+        this.plain = runner.withoutFramework();
         this.guard = guard;
         this.reservations = new ReservationTable(layout, runtime.name());
         this.pace = pace;
@@ -87,8 +96,10 @@ final class GuardedBranches implements ParticipantBranches {
     }
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
+        Statements.Call<TryReply> transaction =
+                () -> runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
         try {
-            return runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
+            return hook.hasHook() ? inHook(call, transaction) : transaction.run();
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
         } catch (OtherBranchException e) {
@@ -97,6 +108,21 @@ final class GuardedBranches implements ParticipantBranches {
                     () -> runner.executor()
                             .call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.makeDue(sql, call)));
         }
+    }
+
+    private TryReply inHook(BranchCall call, Statements.Call<TryReply> transaction) throws SQLException {
+        // If the hook has kept the try from running, it would also keep the cancel from ever ending.
+        if (call.operation() == Operation.CANCEL
+                && plain.run(call.gid(), local -> guard.cancelsWithoutLogic(local, call))) {
+            return TryReply.of(new BranchReply.Done());
+        }
+        return hook.run(
+                name,
+                call.gid(),
+                () -> guard.request(call),
+                () -> call.operation() == Operation.TRY
+                        ? GuardedCalls.refusingForbidden(call, transaction)
+                        : transaction.run());
     }
 
     @Override

@@ -57,7 +57,7 @@ final class OutsideBranches implements ParticipantBranches {
                 new NotesTable(layout),
                 codecs,
                 guarantee);
-        calls = new OutsideCalls<>(rows, guard, steps, codecs, layout.salt());
+        calls = new OutsideCalls<>(runtime, rows, guard, steps, codecs, layout.salt());
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
         pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);

@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.Runbook;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
@@ -25,6 +26,8 @@ final class OutsideCalls<Q, R> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final TryReply DONE = TryReply.of(new BranchReply.Done());
 
+    private final String name;
+    private final HookRunner hook;
     private final RowTransactions database;
     private final OutsideGuard guard;
     private final OutsideSteps<Q, R> steps;
@@ -39,11 +42,14 @@ final class OutsideCalls<Q, R> {
     private record Answer<R>(TryReply reply, @Nullable R result, boolean isStorable) {}
 
     OutsideCalls(
+            ParticipantRuntime runtime,
             RowTransactions database,
             OutsideGuard guard,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
             KeySalt salt) {
+        this.name = runtime.name();
+        this.hook = runtime.client().hook();
         this.database = database;
         this.guard = guard;
         this.steps = steps;
@@ -131,7 +137,7 @@ final class OutsideCalls<Q, R> {
     /** Runs the application's code. After an exception, it is unknown what the service has done. */
     private <T> T outside(BranchCall call, Instant since, Callable<T> step) {
         try {
-            return step.call();
+            return hook.run(name, call.gid(), () -> codecs.request(call), step::call);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TxnException(call + " was interrupted during its outside call", e);

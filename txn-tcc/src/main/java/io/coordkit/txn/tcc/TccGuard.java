@@ -83,6 +83,10 @@ final class TccGuard<Q, R> {
         return codecs.hasResults();
     }
 
+    Q request(BranchCall call) {
+        return codecs.request(call);
+    }
+
     /**
      * Carries out the call, unless it is refused.
      *
@@ -197,6 +201,16 @@ final class TccGuard<Q, R> {
         if (table.endTried(local.sql(), call, TccGuardRow.State.CANCELLED) || cancelAfterReading(local, call)) {
             mustNotRefuse(local, call, steps::onCancel);
         }
+    }
+
+    /** Carries out a cancel that needs no business logic. Returns false, and leaves the branch open, for any other. */
+    boolean cancelsWithoutLogic(LocalTransaction local, BranchCall call) throws SQLException {
+        if (table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
+            return true;
+        }
+        TccGuardRow row = table.existing(local.sql(), call);
+        row.admit(call);
+        return row.state() != TccGuardRow.State.TRIED && !cancelAfterReading(local, call);
     }
 
     /** Returns whether the business logic must run. */

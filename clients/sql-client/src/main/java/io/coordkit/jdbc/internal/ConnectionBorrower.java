@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;
 import io.coordkit.internal.sql.StatementSetting;
@@ -97,6 +98,13 @@ final class ConnectionBorrower {
         return account.map(known -> known.pool);
     }
 
+    /** Whether the data source could choose or prepare a connection by what a hook has set on this thread. */
+    boolean followsHook() {
+        return HookRunner.isInHook()
+                && !(source instanceof OwnSource)
+                && knownPool().filter(pool -> pool.isExactly(source)).isEmpty();
+    }
+
     Optional<PoolAccount> account() {
         return account;
     }
@@ -172,7 +180,7 @@ final class ConnectionBorrower {
         // would cost a third of the throughput of locks.
         boolean mayAskItself = spare == null
                 || (!spareFirst && knownPool().filter(KnownPool::hasIdle).isPresent());
-        if (source instanceof OwnSource || (mayAskItself && threads.ownsCurrentThread())) {
+        if (source instanceof OwnSource || (mayAskItself && threads.ownsCurrentThread() && !followsHook())) {
             return fromSource();
         }
         CompletableFuture<ConnectionLoan> first = new CompletableFuture<>();

@@ -4,6 +4,7 @@ import io.coordkit.CoordException;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
@@ -145,6 +146,16 @@ public final class SqlClient {
     /** Whether Coordkit has opened the data source from a URL. */
     public boolean isByUrl() {
         return connections.source() instanceof OwnSource;
+    }
+
+    /** Whether the application's code must borrow on this thread, so that the data source sees what a hook has set. */
+    public boolean followsHook() {
+        return connections.followsHook();
+    }
+
+    /** Runs the application's code of this part inside its hook. */
+    public HookRunner hook() {
+        return part.service().hookOn(source());
     }
 
     public SameDatabase sameDatabase() {

@@ -25,14 +25,17 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
 
     private final ConfigurableListableBeanFactory beans;
     private final ApplicationWork work;
+    final HookBean hook;
     private final Thread starter = Thread.currentThread();
     private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
     private volatile @Nullable List<ManagedTransactions> found;
+    private volatile @Nullable List<DataSource> sources;
 
     /** Creates no bean, because a manager may need beans that need Coordkit, such as the listeners of entities. */
     public ApplicationManagers(ConfigurableListableBeanFactory beans, ApplicationWork work) {
         this.beans = beans;
         this.work = work;
+        this.hook = beans.getBean(HookBean.NAME, HookBean.class);
     }
 
     @Override
@@ -56,6 +59,13 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
         return Optional.empty();
     }
 
+    /** Returns the application that has this data source, with or without a manager. */
+    static Optional<ApplicationManagers> ownerOf(DataSource source) {
+        return RUNNING.stream()
+                .filter(each -> each.isBean(source) || each.has(source))
+                .findFirst();
+    }
+
     /** The managers of all applications that have started. */
     static List<ManagedTransactions> ofAllApplications() {
         return RUNNING.stream()
@@ -65,11 +75,22 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     }
 
     private boolean has(DataSource source) {
-        return work.hasAllBeans()
-                ? of(source).isPresent()
-                : work.singletons().stream()
-                        .anyMatch(
-                                bean -> bean instanceof DataSource other && DataSourceKeys.haveSamePool(source, other));
+        return work.hasAllBeans() ? of(source).isPresent() : isBean(source);
+    }
+
+    private boolean isBean(DataSource source) {
+        List<DataSource> known = sources;
+        if (known == null) {
+            boolean isComplete = work.hasAllBeans();
+            known = work.singletons().stream()
+                    .filter(DataSource.class::isInstance)
+                    .map(DataSource.class::cast)
+                    .toList();
+            if (isComplete) {
+                sources = known;
+            }
+        }
+        return known.stream().anyMatch(other -> DataSourceKeys.haveSamePool(source, other));
     }
 
     private Optional<ManagedTransactions> of(DataSource source) {

@@ -1,5 +1,6 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.StepHook;
 import io.coordkit.internal.ApplicationFramework;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -48,6 +49,11 @@ public class SpringFramework implements ApplicationFramework {
         } else {
             ApplicationFramework.super.run(source, transaction);
         }
+    }
+
+    @Override
+    public Optional<StepHook> hook(DataSource source) {
+        return hasJdbc ? ApplicationManagers.ownerOf(source).flatMap(owner -> owner.hook.admitted()) : Optional.empty();
     }
 
     @Override

@@ -3,13 +3,16 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import javax.sql.DataSource;
@@ -58,7 +61,12 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
                             use.run(begin(session));
                             return true;
                         }));
-        if (runner.framework.borrowsAsCaller()) {
+        if (runner.client.followsHook()) {
+            runner.executor.onceAsCaller(session -> {
+                requireDatabaseDespiteHook(session.connection());
+                return transaction.run(session);
+            });
+        } else if (runner.framework.borrowsAsCaller()) {
             runner.executor.onceAsCaller(transaction);
         } else {
             runner.executor.once(transaction);
@@ -113,12 +121,22 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public Connection adopt(Connection ofFramework) throws SQLException {
+        requireDatabaseDespiteHook(ofFramework);
         AdoptedConnection limited = runner.executor.adopt(ofFramework);
         adopted = limited;
         if (!work.setting().set().isEmpty()) {
             limited.execute(work.setting().set());
         }
         return begin(limited);
+    }
+
+    /** Scans and recovery run without the hook, so they would never find a row in another database. */
+    private void requireDatabaseDespiteHook(Connection connection) throws SQLException {
+        if (HookRunner.isInHook() && !runner.client.sameDatabase().isReachedBy(connection)) {
+            throw new SQLFeatureNotSupportedException("The hook has led the data source to "
+                    + JdbcUrl.place(String.valueOf(connection.getMetaData().getURL()))
+                    + ", but Coordkit's tables are in another database. Open one kit for each tenant's database");
+        }
     }
 
     private Connection begin(Statements sql) {
@@ -182,7 +200,8 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public boolean needsSpareConnection() {
-        return runner.executor.isPoolExhausted() && runner.executor.isIndependent();
+        // The framework may prepare its own connections for the hook's tenant.
+        return !HookRunner.isInHook() && runner.executor.isPoolExhausted() && runner.executor.isIndependent();
     }
 
     @Override

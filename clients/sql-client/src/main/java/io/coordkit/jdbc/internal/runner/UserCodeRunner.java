@@ -36,9 +36,18 @@ public final class UserCodeRunner {
     final ThreadLocal<@Nullable LocalTransaction> unmanaged = new ThreadLocal<>();
 
     public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
+        this(client, framework, client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE));
+    }
+
+    private UserCodeRunner(SqlClient client, ApplicationFramework framework, SqlExecutor executor) {
         this.client = client;
         this.framework = framework;
-        this.executor = client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE);
+        this.executor = executor;
+    }
+
+    /** Returns a runner for work without the application's code. It opens no session, and so needs no tenant. */
+    public UserCodeRunner withoutFramework() {
+        return new UserCodeRunner(client, new ApplicationFramework() {}, executor);
     }
 
     /** Coordkit's statements, and the application's code between them. */
