@@ -72,12 +72,17 @@ final class DeliveryAttempt {
 
     private void send(Message message) throws Exception {
         if (target.destination() instanceof AsyncDestination async) {
-            var stage = parts.framework().call(target.name(), () -> AttachedStages.send(async, message));
+            var stage = inContext(message, () -> AttachedStages.send(async, message));
             var unused = stage.whenComplete((result, failure) -> answered(unwrapped(failure)));
         } else {
-            parts.framework().call(target.name(), () -> CallLimit.announce(limit, () -> deliver(message)));
+            inContext(message, () -> CallLimit.announce(limit, () -> deliver(message)));
             answered(null);
         }
+    }
+
+    private <T> T inContext(Message message, WorkGate.Work<T, Exception> code) throws Exception {
+        return parts.framework()
+                .call(target.name(), () -> parts.hookOf(target.destination()).run(message, code));
     }
 
     private boolean deliver(Message message) throws Exception {

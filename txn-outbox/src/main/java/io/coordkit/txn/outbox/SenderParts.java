@@ -7,10 +7,12 @@ import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.RemoteDestination;
+import io.coordkit.outbox.spi.DestinationProvider;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -18,6 +20,7 @@ import java.util.function.Function;
 record SenderParts(
         MessageClaims claims,
         ApplicationFramework framework,
+        HookRunner hook,
         WorkGate gate,
         Threads threads,
         CoordObserver observer,
@@ -34,6 +37,11 @@ record SenderParts(
         return destination instanceof AsyncDestination || destination instanceof RemoteDestination
                 ? ConnectionBudget.NONE
                 : budget;
+    }
+
+    /** A destination from a URI runs no code of the application. */
+    HookRunner hookOf(Destination destination) {
+        return destination instanceof DestinationProvider.Remote ? HookRunner.NONE : hook;
     }
 
     /** Whether deliveries may begin. */

@@ -169,6 +169,7 @@ public final class SqlOutbox {
             SenderParts parts = new SenderParts(
                     new MessageClaims(executor, OutboxSql.of(tables), lease),
                     framework,
+                    client.hook(),
                     WorkGate.forStartedWork("The outbox"),
                     client.threads(),
                     observer.guarded(),
