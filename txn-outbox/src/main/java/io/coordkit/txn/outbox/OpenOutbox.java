@@ -11,6 +11,7 @@ import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.outbox.internal.ManagedDestination;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
@@ -19,11 +20,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +51,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     private final OutboxAdmin admin;
     private final Uuids ids = new Uuids();
     private final Map<String, MessageSender> senders = new ConcurrentHashMap<>();
+    private final Queue<Runnable> detachments = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     OpenOutbox(
@@ -152,8 +158,12 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         if (senders.putIfAbsent(name, sender) != null) {
             throw new IllegalStateException("The outbox already has a destination '" + name + "'");
         }
+        if (destination instanceof ManagedDestination managed) {
+            detachments.add(managed.attach(parts.lease()));
+        }
         if (isClosed.get()) {
             var unused = sender.stop(); // a simultaneous close may have missed it
+            detach();
         }
         sender.start();
     }
@@ -195,7 +205,12 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         } catch (TimeoutException | ExecutionException e) {
             log.warn("The outbox is closed, but its database does not answer. Some messages may be delivered again");
         } finally {
+            detach();
             afterClose.run();
         }
+    }
+
+    private void detach() {
+        Stream.generate(detachments::poll).takeWhile(Objects::nonNull).forEach(Runnable::run);
     }
 }
