@@ -51,6 +51,7 @@
     <module>tools/coordctl</module>
     <module>integrations/coord-codecs</module>
     <module>integrations/coord-hibernate</module>
+    <module>integrations/coord-jta</module>
     <module>integrations/coord-kafka</module>
     <module>integrations/coord-micrometer</module>
     <module>integrations/coord-spring</module>
@@ -64,6 +65,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- That of Quarkus 3.33. -->
+    <agroal.version>3.0.1</agroal.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
@@ -91,6 +94,7 @@
     <jdbi.version>3.55.0</jdbi.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <jta.version>2.0.1</jta.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <!-- The oldest supported version, that of Spring Boot 3.5. -->
@@ -99,6 +103,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <mybatis-plus.version>3.5.17</mybatis-plus.version>
     <mysql.version>9.7.0</mysql.version>
+    <narayana.version>7.3.3.Final</narayana.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>

@@ -42,6 +42,11 @@
       </dependency>
       <dependency>
         <groupId>io.coordkit</groupId>
+        <artifactId>coord-jta</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.coordkit</groupId>
         <artifactId>coord-kafka</artifactId>
         <version>${project.version}</version>
       </dependency>

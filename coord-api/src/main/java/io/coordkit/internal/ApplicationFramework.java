@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 
 /**
- * The framework, such as Spring, in which the application's code runs. This is the only interface between the modules
+ * The framework, Spring or JTA, in which the application's code runs. This is the only interface between the modules
  * for transactions and a framework. The default methods describe an application without one. Thread-safe.
  */
 public interface ApplicationFramework {
@@ -58,6 +58,11 @@ public interface ApplicationFramework {
     /** Whether {@link #run} borrows on the caller's thread. It then cannot use a spare connection. */
     default boolean borrowsAsCaller() {
         return false;
+    }
+
+    /** Suspends this thread's transaction if Coordkit's own statements would join it. Returns the action that resumes it. */
+    default Runnable pause() {
+        return () -> {};
     }
 
     /** Runs a new transaction on the data source, so that the framework's data access joins it. */
@@ -132,7 +137,7 @@ public interface ApplicationFramework {
         boolean sharesDatabaseWith(DataSource other) throws SQLException;
     }
 
-    /** Steps of a participant that bring their framework, such as one with a chosen transaction manager. */
+    /** A data source, or the steps of a participant, that bring their framework with a chosen transaction manager. */
     interface Source {
         ApplicationFramework framework();
     }

@@ -1,5 +1,6 @@
 package io.coordkit.internal.sql;
 
+import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.sql.Wrapper;
 import java.util.Arrays;
@@ -12,9 +13,17 @@ public final class DriverTypes {
 
     /** An object of a driver or a pool, and the public type through which its methods can be called. */
     public record Unwrapped(Class<?> type, Object target) {
-        /** Calls a method that has no arguments. */
-        public Object call(String method) throws ReflectiveOperationException {
-            return type.getMethod(method).invoke(target);
+        /** Calls a method that has no arguments, or a chain of such methods with dots between their names. */
+        public Object call(String methods) throws ReflectiveOperationException {
+            return follow(methods).target;
+        }
+
+        /** As {@link #call}, with the declared type of the result. Its own class may not be public. */
+        public Unwrapped follow(String methods) throws ReflectiveOperationException {
+            int dot = methods.indexOf('.');
+            Method first = type.getMethod(dot < 0 ? methods : methods.substring(0, dot));
+            Unwrapped result = new Unwrapped(first.getReturnType(), first.invoke(target));
+            return dot < 0 ? result : result.follow(methods.substring(dot + 1));
         }
     }
 

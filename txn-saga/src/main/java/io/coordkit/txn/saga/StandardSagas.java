@@ -115,8 +115,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
             Connection current = transactions
                     .current()
                     .orElseThrow(() -> new IllegalStateException("Saga '" + LogText.brief(id) + "' cannot start,"
-                            + " because this thread has no transaction of Spring on the data source of the sagas."
-                            + " Begin one, or call start(connection, ...)"));
+                            + " because this thread has no transaction on the data source of the sagas."
+                            + " Begin one, or call start(connection, ...). With JTA, give Coordkit"
+                            + " Jta.dataSource(pool, transactionManager)"));
             SagaRun run = startIn(current, definition, id, input);
             transactions.afterCommit(current, engine.dispatcher::wake);
             return run;

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.hook.HookRunner;
@@ -82,6 +83,21 @@ final class ConnectionBorrower {
         return source;
     }
 
+    /** The framework that the data source brings. */
+    Optional<ApplicationFramework> framework() {
+        return source instanceof ApplicationFramework.Source given ? Optional.of(given.framework()) : Optional.empty();
+    }
+
+    /** See {@link ApplicationFramework#pause}. It must last from before a connection is borrowed until it is back. */
+    Runnable pause() {
+        return framework().map(ApplicationFramework::pause).orElse(() -> {});
+    }
+
+    /** Whether a thread may have a JTA transaction that Coordkit cannot suspend. */
+    boolean hasUnseenJta() {
+        return framework().isEmpty() && knownPool().filter(KnownPool::joinsJta).isPresent();
+    }
+
     Threads threads() {
         return threads;
     }
@@ -135,6 +151,9 @@ final class ConnectionBorrower {
         ConnectionState state = new ConnectionState(borrowed, limits);
         try {
             boolean isFirst = dialect == null;
+            if (hasUnseenJta() && !account.orElseThrow().hasWarnedOfJta.getAndSet(true)) {
+                log.warn(UnseenJta.WARNING);
+            }
             Dialect known = dialect(borrowed);
             state.prepare(known, isFirst || mayBeReadOnly);
             if (mayReadUncommitted && !state.checkIsolation(known) && isFirst) {
@@ -145,6 +164,10 @@ final class ConnectionBorrower {
             watchdog.watch(session);
             return session;
         } catch (SQLException e) {
+            if (UnseenJta.isRefusal(e)) {
+                borrowers.execute(borrowed::giveBack); // on this thread, the transaction would lose its own connection
+                throw UnseenJta.refusal();
+            }
             drop(borrowed, SqlSession.Health.BROKEN);
             throw e;
         } catch (RuntimeException | Error e) {
@@ -180,7 +203,8 @@ final class ConnectionBorrower {
         // would cost a third of the throughput of locks.
         boolean mayAskItself = spare == null
                 || (!spareFirst && knownPool().filter(KnownPool::hasIdle).isPresent());
-        if (source instanceof OwnSource || (mayAskItself && threads.ownsCurrentThread() && !followsHook())) {
+        if (source instanceof OwnSource
+                || (mayAskItself && threads.ownsCurrentThread() && !followsHook() && !hasUnseenJta())) {
             return fromSource();
         }
         CompletableFuture<ConnectionLoan> first = new CompletableFuture<>();

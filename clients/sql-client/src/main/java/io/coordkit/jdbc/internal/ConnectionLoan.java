@@ -37,7 +37,7 @@ record ConnectionLoan(Connection connection, @Nullable SpareConnection spare, in
         try {
             return connection.isValid(CHECK_SECONDS);
         } catch (SQLException e) {
-            return false;
+            return UnseenJta.isRefusal(e);
         }
     }
 
@@ -56,7 +56,7 @@ record ConnectionLoan(Connection connection, @Nullable SpareConnection spare, in
      */
     void abort() {
         try {
-            connection.abort(Runnable::run);
+            DriverConnection.abort(connection);
             connection.createStatement().close();
         } catch (SQLException | RuntimeException e) { // drivers and pools throw both
             log.trace("A bad connection is closed", e);

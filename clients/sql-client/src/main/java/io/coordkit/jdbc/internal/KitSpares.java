@@ -37,8 +37,9 @@ public final class KitSpares implements PoolReserve {
         List<SpareConnections.Share> kept = new ArrayList<>();
         KnownPool.started(client.source(), context.poolSize()).ifPresent(pool -> {
             SpareConnections.join(client, pool, SqlExecutor.Use.STATEMENTS).ifPresent(kept::add);
-            // On a smaller pool, only parts that run the application's code take this one.
-            if (SpareConnections.mostOf(pool.size()) >= SqlExecutor.Use.values().length) {
+            // On a smaller pool, only parts that run the application's code take this one. JTA cannot use it.
+            if (client.framework().isEmpty()
+                    && SpareConnections.mostOf(pool.size()) >= SqlExecutor.Use.values().length) {
                 SpareConnections.join(client, pool, SqlExecutor.Use.USER_CODE).ifPresent(kept::add);
             }
         });

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import javax.sql.DataSource;
@@ -23,7 +24,7 @@ final class KnownPool {
     /**
      * The names of a pool's class and methods.
      *
-     * @param load returns the object with the methods {@code active} and {@code idle}; empty if the pool has them
+     * @param load begins the chains of the methods {@code active}, {@code idle} and {@code waiting}
      * @param waiting returns the number of waiting borrowers; empty if the pool does not tell
      * @param schema returns the schema that the pool sets; empty if it cannot set one
      * @param closed returns true, or throws, once the pool is closed
@@ -41,11 +42,12 @@ final class KnownPool {
             boolean noticesAborts) {}
 
     private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+    private static final String OF_AGROAL = "getConfiguration.connectionPoolConfiguration.";
     private static final List<Kind> KINDS = List.of(
             new Kind(
                     HIKARI,
                     "getMaximumPoolSize",
-                    "getHikariPoolMXBean",
+                    "getHikariPoolMXBean.",
                     "getActiveConnections",
                     "getIdleConnections",
                     "getThreadsAwaitingConnection",
@@ -71,6 +73,17 @@ final class KnownPool {
                     "",
                     "getDefaultSchema",
                     "isClosed",
+                    true),
+            // Without metrics, Agroal reports no load, like a pool whose size the user has set.
+            new Kind(
+                    "io.agroal.pool.DataSource",
+                    OF_AGROAL + "maxSize",
+                    "getMetrics.",
+                    "activeCount",
+                    "availableCount",
+                    "awaitingCount",
+                    "",
+                    "",
                     true));
 
     private static final Kind OTHER = new Kind("", "", "", "", "", "", "", "", false);
@@ -80,16 +93,21 @@ final class KnownPool {
     private final IntSupplier size;
     private final IntSupplier active;
     private final IntSupplier idle;
+    private final boolean joinsJta;
+    private final boolean hasInterceptors;
 
     private KnownPool(Kind kind, DriverTypes.Unwrapped pool) throws ReflectiveOperationException {
         this.kind = kind;
         this.pool = pool;
-        this.size = getter(pool.type().getMethod(kind.size()), pool.target());
-        Object load = kind.load().isEmpty() ? pool.target() : pool.call(kind.load());
-        this.active = getter(load.getClass().getMethod(kind.active()), load);
-        IntSupplier returned = getter(load.getClass().getMethod(kind.idle()), load);
-        IntSupplier waiting =
-                kind.waiting().isEmpty() ? () -> 0 : getter(load.getClass().getMethod(kind.waiting()), load);
+        this.size = getter(kind.size());
+        this.active = getter(kind.load() + kind.active());
+        this.joinsJta = ask(OF_AGROAL + "transactionIntegration")
+                .filter(each -> !each.getClass().getName().startsWith("io.agroal.api."))
+                .isPresent();
+        this.hasInterceptors =
+                ask("getPoolInterceptors").filter(all -> !List.of().equals(all)).isPresent();
+        IntSupplier returned = getter(kind.load() + kind.idle());
+        IntSupplier waiting = kind.waiting().isEmpty() ? () -> 0 : getter(kind.load() + kind.waiting());
         // A connection counts as idle on its way to a waiting borrower.
         this.idle = () -> returned.getAsInt() - waiting.getAsInt();
     }
@@ -100,6 +118,8 @@ final class KnownPool {
         this.size = () -> setSize;
         this.active = () -> 0;
         this.idle = () -> 0;
+        this.joinsJta = false;
+        this.hasInterceptors = false;
     }
 
     /** As {@link #of(DataSource, int)}, at any time. HikariCP shows its load only after it has lent a connection. */
@@ -142,9 +162,14 @@ final class KnownPool {
         return pool.target();
     }
 
-    /** Whether the data source is the pool itself. Only then are its connections the same for every thread. */
+    /** Whether the data source is the pool itself, without interceptors. Only then are its connections the same for every thread. */
     boolean isExactly(DataSource source) {
-        return source.getClass() == pool.type();
+        return source.getClass() == pool.type() && !hasInterceptors;
+    }
+
+    /** Whether the pool is known to enlist its connections in JTA transactions. */
+    boolean joinsJta() {
+        return joinsJta;
     }
 
     boolean noticesAborts() {
@@ -164,13 +189,10 @@ final class KnownPool {
 
     /** After this time, the pool reports a borrowed connection as a leak. Empty if it does not, or does not tell. */
     Optional<Duration> leakThreshold() {
-        try {
-            return pool.call("getLeakDetectionThreshold") instanceof Long millis && millis > 0
-                    ? Optional.of(Duration.ofMillis(millis))
-                    : Optional.empty();
-        } catch (ReflectiveOperationException e) {
-            return Optional.empty();
-        }
+        return ask("getLeakDetectionThreshold")
+                .map(millis -> Duration.ofMillis((Long) millis))
+                .or(() -> ask(OF_AGROAL + "leakTimeout").map(Duration.class::cast))
+                .filter(time -> time.compareTo(Duration.ZERO) > 0);
     }
 
     /** Whether a borrower would get a connection at once. A pool that is still growing may give it to a caller. */
@@ -185,8 +207,13 @@ final class KnownPool {
 
     /** The schema that the pool is told to set on its connections. */
     Optional<String> schema() {
+        return ask(kind.schema()).map(String.class::cast);
+    }
+
+    /** Empty if this kind of pool has no such methods. */
+    private Optional<Object> ask(String methods) {
         try {
-            return Optional.ofNullable((String) pool.call(kind.schema()));
+            return Optional.ofNullable(pool.call(methods));
         } catch (ReflectiveOperationException e) {
             return Optional.empty();
         }
@@ -200,10 +227,15 @@ final class KnownPool {
         }
     }
 
-    private static IntSupplier getter(Method method, Object target) {
+    /** Follows the chain once, because its last method is called for each connection. */
+    private IntSupplier getter(String methods) throws ReflectiveOperationException {
+        int dot = methods.lastIndexOf('.');
+        DriverTypes.Unwrapped owner = dot < 0 ? pool : pool.follow(methods.substring(0, dot));
+        Method method = owner.type().getMethod(methods.substring(dot + 1));
+        Object target = Objects.requireNonNull(owner.target(), "The pool has not started");
         return () -> {
             try {
-                return (Integer) method.invoke(target);
+                return ((Number) method.invoke(target)).intValue();
             } catch (ReflectiveOperationException e) {
                 return 0;
             }

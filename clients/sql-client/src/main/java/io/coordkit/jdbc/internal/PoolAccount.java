@@ -5,6 +5,7 @@ import io.coordkit.internal.budget.PoolLoad;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -20,6 +21,7 @@ final class PoolAccount implements PoolLoad {
     /** The connections that renewals keep although the pool is too small for {@link SpareConnections}. */
     final AtomicInteger keptByRenewals = new AtomicInteger();
 
+    final AtomicBoolean hasWarnedOfJta = new AtomicBoolean();
     final KnownPool pool;
 
     private PoolAccount(KnownPool pool) {

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
@@ -74,9 +75,12 @@ public final class SqlClient {
     public <T> T start(Optional<String> schema, Start<T> start) {
         try {
             return AT_START.run(attempt -> {
+                Runnable resume = connections.pause();
                 try (SqlSession session = sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
                         .holdBriefly()) {
                     return start(session, schema, start);
+                } finally {
+                    resume.run();
                 }
             });
         } catch (SQLException e) {
@@ -141,6 +145,16 @@ public final class SqlClient {
      */
     public DataSource source() {
         return connections.source();
+    }
+
+    /** The framework that the data source brings. It runs the transactions, in place of any other. */
+    public Optional<ApplicationFramework> framework() {
+        return connections.framework();
+    }
+
+    /** Whether the pool takes part in JTA, while Coordkit does not have the manager. Call this after {@link #start}. */
+    public boolean hasUnseenJta() {
+        return connections.hasUnseenJta();
     }
 
     /** Whether Coordkit has opened the data source from a URL. */

@@ -113,10 +113,13 @@ public final class SqlExecutor {
         return once(this::open, work);
     }
 
-    private static <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
+    private <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
         return SqlRetryPolicy.AFTER_READ_ONLY.run(attempt -> {
+            Runnable resume = connections.pause();
             try (SqlSession session = opener.run()) {
                 return run(session, work);
+            } finally {
+                resume.run();
             }
         });
     }
@@ -265,7 +268,12 @@ public final class SqlExecutor {
     public void release() {
         Reserved mine = reserved.getAndSet(null);
         if (mine != null) {
-            mine.release().run();
+            Runnable resume = connections.pause();
+            try {
+                mine.release().run();
+            } finally {
+                resume.run();
+            }
         }
     }
 }

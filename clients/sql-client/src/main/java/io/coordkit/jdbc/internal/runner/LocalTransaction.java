@@ -19,6 +19,8 @@ public final class LocalTransaction {
     /** An insert that takes longer has probably waited for another transaction. */
     private static final Duration SIGN_OF_WAIT = Duration.ofMillis(250);
 
+    private static final String IN_XA = "XAE07";
+
     private final Statements sql;
     private final CommitBlocker blocker;
     private final LentConnection shared;
@@ -99,10 +101,22 @@ public final class LocalTransaction {
         long began = System.nanoTime();
         boolean isNew = insert.run();
         if (isNew && sql.dialect().locksGapAfterWait() && System.nanoTime() - began > SIGN_OF_WAIT.toNanos()) {
-            sql.connection().rollback();
-            return insert.run();
+            return !beginsAgain() || insert.run();
         }
         return isNew;
+    }
+
+    /** A pool of JTA refuses the connection's own method. In an XA transaction, the database refuses the statement too. */
+    private boolean beginsAgain() throws SQLException {
+        try {
+            sql.execute("ROLLBACK");
+            return true;
+        } catch (SQLException e) {
+            if (IN_XA.equals(e.getSQLState())) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** Protects a row until the commit. If some statements are unseen, the row is marked and locked for all that time. */

@@ -36,7 +36,10 @@ public final class UserCodeRunner {
     final ThreadLocal<@Nullable LocalTransaction> unmanaged = new ThreadLocal<>();
 
     public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
-        this(client, framework, client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE));
+        this(
+                client,
+                client.framework().orElse(framework),
+                client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE));
     }
 
     private UserCodeRunner(SqlClient client, ApplicationFramework framework, SqlExecutor executor) {

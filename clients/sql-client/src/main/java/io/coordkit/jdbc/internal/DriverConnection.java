@@ -1,0 +1,54 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.sql.DriverTypes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reaches the driver's connection behind that of a pool. Stateless. */
+public final class DriverConnection {
+    private static final int MOST_WRAPPERS = 8;
+    private static final Logger log = LoggerFactory.getLogger(DriverConnection.class);
+
+    private DriverConnection() {}
+
+    /**
+     * Ends the connection to the server. The caller still closes the pool's connection. Agroal 2.8 and 3.0 must not see
+     * the abort: they would leave the server's connection open, ignore the close, and lose the place in the pool.
+     */
+    public static void abort(Connection ofPool) {
+        try {
+            retireInAgroal(ofPool);
+            if (!ofPool.isClosed()) {
+                innermost(ofPool).abort(Runnable::run);
+            }
+        } catch (SQLException | RuntimeException e) { // drivers and pools throw both
+            log.trace("A connection could not be aborted", e);
+        }
+    }
+
+    private static Connection innermost(Connection ofPool) {
+        Connection inner = ofPool;
+        try {
+            for (int depth = 0; depth < MOST_WRAPPERS; depth++) {
+                inner = Objects.requireNonNull(inner.unwrap(Connection.class));
+            }
+        } catch (SQLException | RuntimeException e) { // wrappers throw anything
+            log.trace("A wrapper hides its connection", e);
+        }
+        return inner;
+    }
+
+    /** Without an exception sorter or validation, Agroal would lend the dead connection for ever. */
+    private static void retireInAgroal(Connection ofPool) {
+        if (ofPool.getClass().getName().equals("io.agroal.pool.wrapper.ConnectionWrapper")) {
+            try {
+                new DriverTypes.Unwrapped(ofPool.getClass(), ofPool).call("getHandler.setFlushOnly");
+            } catch (ReflectiveOperationException e) {
+                log.debug("Agroal could not be told to drop a connection", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.coordkit.jta;
+
+import jakarta.transaction.TransactionManager;
+import java.util.Objects;
+import javax.sql.DataSource;
+
+/**
+ * Lets Coordkit work with the application's JTA transactions, such as those of Quarkus.
+ *
+ * <pre>{@code
+ * Coordkit.on(Jta.dataSource(pool, transactionManager))
+ * }</pre>
+ *
+ * <p>Steps and own writes then run in a new JTA transaction, together with Coordkit's row. {@code send}, {@code once}
+ * and {@code startInTransaction} join the caller's transaction. Coordkit's other statements never do. The limits are in
+ * {@code docs/reference/your-code.md}. Stateless.
+ */
+public final class Jta {
+    private Jta() {}
+
+    /**
+     * Returns the data source for {@code Coordkit.on}, or for any part that you open yourself. Do not wrap it. The rest
+     * of the application keeps using the pool. The result is thread-safe.
+     *
+     * @param pool must enlist its connections with the manager, and give each transaction one connection. Otherwise
+     *     transactions fail with a {@link io.coordkit.ConfigurationException} before they write
+     */
+    public static DataSource dataSource(DataSource pool, TransactionManager manager) {
+        return new JtaDataSource(Objects.requireNonNull(pool, "pool"), Objects.requireNonNull(manager, "manager"));
+    }
+}
