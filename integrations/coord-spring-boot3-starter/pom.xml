@@ -259,6 +259,7 @@
           <testExcludes>
             <!-- These tests do not depend on the version of Spring Boot. -->
             <testExclude>io/coordkit/servers/**</testExclude>
+            <testExclude>io/coordkit/tenants/KitHookTest.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>
