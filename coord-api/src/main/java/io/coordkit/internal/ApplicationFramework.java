@@ -65,6 +65,14 @@ public interface ApplicationFramework {
         return () -> {};
     }
 
+    /**
+     * Hides this thread's transactions and sessions until the result is closed. Own writes run meanwhile. They keep the
+     * caller's tenant and user, but must not commit or roll back anything of the caller.
+     */
+    default Suspension suspend(DataSource source) {
+        return pause()::run;
+    }
+
     /** Runs a new transaction on the data source, so that the framework's data access joins it. */
     default void run(DataSource source, Transaction transaction) throws SQLException {
         transaction.onLentConnection(lent -> transaction.runAndCommit());
@@ -128,13 +136,33 @@ public interface ApplicationFramework {
         void runAndCommit() throws SQLException;
 
         /** Whether the pool is exhausted, so that only {@link #onLentConnection} would get a connection now. */
-        boolean needsSpareConnection();
+        boolean needsSpareConnection() throws SQLException;
 
         /** Whether Coordkit has opened the transaction's pool from a URL. */
         boolean isByUrl();
 
         /** Whether this data source leads to the transaction's database too. The first call borrows a connection. */
         boolean sharesDatabaseWith(DataSource other) throws SQLException;
+    }
+
+    /** The suspended transactions and sessions of a thread. */
+    interface Suspension extends AutoCloseable {
+        /** False if the data source may still return the connection of a transaction that the framework does not know. */
+        default boolean isComplete() {
+            return false;
+        }
+
+        /** The connection of the suspended transaction on the data source. */
+        default Optional<Connection> connection() {
+            return Optional.empty();
+        }
+
+        /** Makes the sessions without a transaction return their connections to the pool. */
+        default void returnIdleConnections() {}
+
+        /** Resumes the transactions and sessions. */
+        @Override
+        void close();
     }
 
     /** A data source, or the steps of a participant, that bring their framework with a chosen transaction manager. */

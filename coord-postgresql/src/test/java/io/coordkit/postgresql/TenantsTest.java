@@ -81,6 +81,7 @@ class TenantsTest {
                         .open();
                 Tcc tcc = TccCoordinator.builder()
                         .log(SqlTxnLog.using(database))
+                        .ownWritesAsCaller(false)
                         .participant("stock", stock)
                         .open()) {
             TENANT.set("caller");

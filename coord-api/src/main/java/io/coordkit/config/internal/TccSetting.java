@@ -53,6 +53,9 @@ public final class TccSetting {
     public static final Setting<Duration> LOG_TIMEOUT = TABLE.duration("log-timeout", "30s", "10ms", "10m")
             .help("The maximum wait for an answer of the log. A caller may get its outcome this much later than"
                     + " the transaction's own timeout.");
+    public static final Setting<Boolean> OWN_WRITES_AS_CALLER = TABLE.flag("own-writes-as-caller", true)
+            .help("Whether [own writes](your-code.md#own-writes) run on the caller's thread. With `false`, they run"
+                    + " on a thread of the coordinator, without the caller's tenant and user.");
     public static final Setting<Duration> RETRY_FIRST =
             TABLE.duration("retry-first", "100ms", "1ms", "1h").help("The wait after the first failed call");
     public static final Setting<Duration> RETRY_MAX = TABLE.duration("retry-max", "10s", "1ms", "1h")

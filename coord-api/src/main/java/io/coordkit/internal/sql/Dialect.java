@@ -236,6 +236,12 @@ public interface Dialect {
     /** The schemas in which this connection looks for a table, in order. It creates tables in the first one. */
     List<String> searchPath(Statements sql) throws SQLException;
 
+    /** Whether the application has tables outside of this connection's first schema, as with a schema for each tenant. */
+    boolean hasOtherSchemas(Statements sql) throws SQLException;
+
+    /** Whether a policy, trigger, routine or default may read a variable of the session, such as its tenant. */
+    boolean readsSessionVariables(Statements sql) throws SQLException;
+
     /** Each column's definition, such as {@code bigint NOT NULL}, by its name in lower case. Empty without a table. */
     Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException;
 

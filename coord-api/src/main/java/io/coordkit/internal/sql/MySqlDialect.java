@@ -497,6 +497,24 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean hasOtherSchemas(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getBoolean(1),
+                "SELECT EXISTS (SELECT 1 FROM information_schema.tables WHERE NOT table_schema <=> DATABASE()"
+                        + " AND table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"
+                        + " AND table_name NOT LIKE 'coordkit%')");
+    }
+
+    @Override
+    public boolean readsSessionVariables(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getBoolean(1),
+                "SELECT EXISTS (SELECT 1 FROM information_schema.triggers WHERE trigger_schema = DATABASE()"
+                        + " AND action_statement LIKE '%@%') OR EXISTS (SELECT 1 FROM information_schema.routines"
+                        + " WHERE routine_schema = DATABASE() AND COALESCE(routine_definition, '@') LIKE '%@%')");
+    }
+
+    @Override
     public List<String> searchPath(Statements sql) throws SQLException {
         return sql.list(row -> row.getString(1), "SELECT DATABASE() FROM DUAL WHERE DATABASE() IS NOT NULL");
     }

@@ -396,6 +396,25 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public boolean hasOtherSchemas(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getBoolean(1),
+                "SELECT EXISTS (SELECT 1 FROM pg_tables WHERE schemaname IS DISTINCT FROM current_schema()"
+                        + " AND schemaname !~ '^(pg_|information_schema$)' AND tablename NOT LIKE 'coordkit%')");
+    }
+
+    @Override
+    public boolean readsSessionVariables(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getBoolean(1),
+                "SELECT EXISTS (SELECT 1 FROM pg_policy) OR EXISTS (SELECT 1 FROM ("
+                        + "SELECT prosrc AS code FROM pg_proc WHERE oid >= 16384" // lower numbers are built in
+                        + " UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384"
+                        + " UNION ALL SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef"
+                        + ") defined WHERE code ~* 'current_(setting|user|role)')");
+    }
+
+    @Override
     public List<String> searchPath(Statements sql) throws SQLException {
         return sql.list(
                 row -> row.getString(1),

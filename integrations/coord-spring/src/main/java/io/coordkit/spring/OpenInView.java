@@ -1,12 +1,9 @@
 package io.coordkit.spring;
 
+import io.coordkit.spring.internal.ViewSessions;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.TccTransaction;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
-import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -82,25 +79,8 @@ enum OpenInView {
                     || TransactionSynchronizationManager.isSynchronizationActive()) {
                 return;
             }
-            for (Object resource :
-                    TransactionSynchronizationManager.getResourceMap().values()) {
-                if (resource instanceof EntityManagerHolder holder
-                        && holder.getEntityManager().isOpen()
-                        && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session
-                        && !session.isTransactionInProgress()) {
-                    returnIfIdle(session.getJdbcCoordinator().getLogicalConnection());
-                }
-            }
-        }
-
-        /** A connection with an open stream of results is not idle. */
-        private static void returnIfIdle(LogicalConnectionImplementor connection) {
-            if (connection.isPhysicallyConnected()
-                    && connection.getConnectionHandlingMode()
-                            == PhysicalConnectionHandlingMode.DELAYED_ACQUISITION_AND_HOLD
-                    && !connection.getResourceRegistry().hasRegisteredResources()) {
-                connection.manualDisconnect();
-            }
+            ViewSessions.returnIdleConnections(
+                    TransactionSynchronizationManager.getResourceMap().values());
         }
     }
 }

@@ -8,6 +8,8 @@ import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.Membership;
 import io.coordkit.txn.core.RetrySchedule;
+import io.coordkit.txn.core.internal.PlainLogAccess;
+import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnNames;
@@ -49,6 +51,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private int maxAttempts = TccSetting.MAX_ATTEMPTS.byDefault();
     private int permits = TccSetting.PERMITS.byDefault();
     private Duration retention = TccSetting.RETENTION.byDefault();
+    private boolean ownWritesAsCaller = TccSetting.OWN_WRITES_AS_CALLER.byDefault();
     private Runnable afterClose = () -> {};
     private Optional<String> newOwner = Optional.empty();
 
@@ -153,6 +156,15 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      */
     public final B logTimeout(Duration newTimeout) {
         logTimeout = TccSetting.LOG_TIMEOUT.check(newTimeout);
+        return self();
+    }
+
+    /**
+     * Sets whether {@linkplain io.coordkit.txn.LocalWork own writes} run on the caller's thread, which is the default.
+     * With false, they run on a thread of the coordinator, without the caller's tenant and user.
+     */
+    public final B ownWritesAsCaller(boolean asCaller) {
+        ownWritesAsCaller = asCaller;
         return self();
     }
 
@@ -296,7 +308,10 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
                     maxAttempts,
                     retention,
                     () -> ThreadLocalRandom.current().nextDouble(),
-                    afterClose));
+                    afterClose,
+                    ownWritesAsCaller
+                            && PlainLogAccess.of(known) instanceof SqlLogAccess sql
+                            && sql.database().acceptsCallers()));
             coordinator.recover();
             return coordinator;
         } catch (Throwable e) {

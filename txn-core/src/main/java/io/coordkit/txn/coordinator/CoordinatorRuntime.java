@@ -25,6 +25,7 @@ import java.util.function.DoubleSupplier;
  * @param retention how long finished transactions stay in the log
  * @param random gives numbers from 0 (inclusive) to 1 (exclusive), for the random part of waits
  * @param afterClose closes what was opened together with the coordinator
+ * @param ownWritesAsCaller whether local work runs on its caller's thread
  */
 @SuppressWarnings("deprecation")
 record CoordinatorRuntime(
@@ -42,7 +43,8 @@ record CoordinatorRuntime(
         int maxAttempts,
         Duration retention,
         DoubleSupplier random,
-        Runnable afterClose) {
+        Runnable afterClose,
+        boolean ownWritesAsCaller) {
     CoordinatorRuntime {
         participants = Map.copyOf(participants);
         replaced = Set.copyOf(replaced);

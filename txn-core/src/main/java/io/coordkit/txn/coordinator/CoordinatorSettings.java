@@ -61,6 +61,7 @@ public final class CoordinatorSettings {
                 first, TccSetting.RETRY_MAX.atLeast(first).get(settings)));
         TccSetting.CALL_TIMEOUT.find(settings).ifPresent(builder::callTimeout);
         TccSetting.LOG_TIMEOUT.find(settings).ifPresent(builder::logTimeout);
+        TccSetting.OWN_WRITES_AS_CALLER.find(settings).ifPresent(builder::ownWritesAsCaller);
         TccSetting.HOME.find(settings).ifPresent(builder::home);
         TccSetting.NAME.find(settings).ifPresent(builder::name);
         TccSetting.REPLACES.find(settings).ifPresent(builder::replaces);

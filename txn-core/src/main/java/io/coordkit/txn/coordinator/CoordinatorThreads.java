@@ -5,6 +5,7 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.sql.LogDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The coordinator's threads. One thread runs the timers. Requests to the transaction log, calls to participants, and
- * applications' local work each have a pool of their own. So decisions are not delayed by participants that block or by
- * lengthy work.
+ * local work that cannot use its caller's thread each have a pool of their own. So decisions are not delayed by
+ * participants that block or by lengthy work.
  *
  * <p>The log's threads are never interrupted. An interrupt in the middle of a write would close the file of an embedded
  * database for all its users. Thread-safe.
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorThreads {
     private static final Logger logger = LoggerFactory.getLogger(CoordinatorThreads.class);
     private static final int LOG_THREADS = 15;
-    private static final int WORK_THREADS = 16;
+    private static final int WORK_THREADS = LogDatabase.OWN_WRITES;
     /**
      * The maximum number of connections to the log's database that are in use at the same time. One of them is for the
      * renewal of the lease.
@@ -92,6 +93,15 @@ final class CoordinatorThreads {
     <T> T askLocally(Supplier<T> question, Duration more) {
         WorkGate.Pass pass = localWork.enter();
         return ask(workThreads, () -> pass.run(question::get), logTimeout.plus(more));
+    }
+
+    /** As {@link #askLocally}, but on this thread. The request gets the maximum wait, and must keep to it. */
+    <T> T askAsCaller(Function<Duration, T> question, Duration more) {
+        try {
+            return localWork.enter().run(() -> question.apply(logTimeout.plus(more)));
+        } catch (Error e) { // of a listener, perhaps after the commit. The outcome must still be resolved
+            throw new CompletionException(e);
+        }
     }
 
     private static <T> T ask(ThreadPoolExecutor threads, Supplier<T> question, Duration timeout) {

@@ -1,6 +1,8 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.LogContext;
 import io.coordkit.txn.LocalWork;
+import io.coordkit.txn.core.internal.sql.CallerWork;
 import io.coordkit.txn.spi.TransactionalLog;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
@@ -43,8 +45,17 @@ interface DecisionWriter<T> {
                             + "' cannot decide in a database transaction: its log is not in a database");
         }
         DecisionWriter<T> alone = inLog(runtime);
-        return (proposal, facts, value, left) -> proposal.decision().isCommit()
-                ? runtime.threads().askLocally(() -> log.decide(proposal, facts, FailedWork.of(work, value)), left)
-                : alone.decide(proposal, facts, value, left);
+        return (proposal, facts, value, left) -> {
+            if (!proposal.decision().isCommit()) {
+                return alone.decide(proposal, facts, value, left);
+            }
+            TransactionalLog.Work writes = FailedWork.of(work, value);
+            if (runtime.ownWritesAsCaller()) {
+                return runtime.threads()
+                        .askAsCaller(limit -> log.decide(proposal, facts, new CallerWork(writes, limit)), left);
+            }
+            LogContext context = LogContext.here(proposal.gid());
+            return runtime.threads().askLocally(() -> context.call(() -> log.decide(proposal, facts, writes)), left);
+        };
     }
 }

@@ -8,6 +8,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.jdbc.internal.EmbeddedFiles;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
@@ -116,9 +117,10 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             boolean hasFacts = lack.isEmpty();
             Dialect dialect = session.dialect();
             Dialect.SizeLimit largest = dialect.largestValue(session);
+            String url = String.valueOf(session.connection().getMetaData().getURL());
             return new SqlTxnLog(
                     new SqlLogAccess(
-                            new LogDatabase(client),
+                            new LogDatabase(client, !EmbeddedFiles.isInProcess(url) && !client.hasUnseenJta()),
                             log,
                             hasFacts,
                             new LogTable(dialect, log, hasFacts, dialect.currentRole(session)),
@@ -194,7 +196,8 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
         try {
             return database.askWithWork(
                     "decision " + commit.decision() + " of '" + commit.gid() + "' with local work",
-                    runner -> new OwnWrites(table, commit, facts, work).decide(runner));
+                    work,
+                    (runner, caller) -> new OwnWrites(database, table, commit, facts, work).decide(runner, caller));
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 throw new WorkFailedException(commit.gid(), e);

@@ -42,7 +42,8 @@ class UnknownOutcomesTest {
                 1,
                 LONG,
                 () -> 0,
-                () -> {});
+                () -> {},
+                false);
     }
 
     /** Otherwise, new transactions would wait for an attempt that is never made. */

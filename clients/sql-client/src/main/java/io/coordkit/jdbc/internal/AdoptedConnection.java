@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
@@ -75,12 +76,7 @@ public final class AdoptedConnection extends LimitedStatements {
                         .anyMatch(SocketTimeoutException.class::isInstance);
         if (isTimeout && isLost) {
             try {
-                if (cancel.isPresent()) {
-                    executor.once(other -> {
-                        cancel.get().run(other, answerLimit());
-                        return true;
-                    });
-                }
+                cancelAfterLoss(executor, answerLimit());
             } catch (SQLException e) {
                 failure.addSuppressed(e);
             }
@@ -91,6 +87,27 @@ public final class AdoptedConnection extends LimitedStatements {
                     "08006",
                     failure);
         }
+    }
+
+    private void cancelAfterLoss(SqlExecutor executor, Duration age) throws SQLException {
+        if (cancel.isPresent()) {
+            executor.once(other -> {
+                cancel.get().run(other, age);
+                return true;
+            });
+        }
+    }
+
+    @Override
+    void abort(Threads threads, SqlExecutor executor) {
+        super.abort(threads, executor);
+        threads.start("coordkit-sql-cancel", () -> {
+            try {
+                cancelAfterLoss(executor, Duration.ZERO);
+            } catch (SQLException e) {
+                log.debug("The statement of an aborted connection could not be ended on the server", e);
+            }
+        });
     }
 
     /** Restores the connection's own limit and settings. */

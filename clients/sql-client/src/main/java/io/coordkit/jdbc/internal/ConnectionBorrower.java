@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Borrows the connections of one client, and gives them back. An application's data source is only called on the
  * client's own threads. On a caller's thread, it could return the connection of the caller's transaction, or of the
- * caller's tenant. The exception is {@link #openAsCaller}. Thread-safe.
+ * caller's tenant. The exceptions are {@link #openAsCaller} and {@link CallerConnections}. Thread-safe.
  */
 final class ConnectionBorrower {
     private static final int BORROWERS = 32;
@@ -116,9 +116,17 @@ final class ConnectionBorrower {
 
     /** Whether the data source could choose or prepare a connection by what a hook has set on this thread. */
     boolean followsHook() {
-        return HookRunner.isInHook()
-                && !(source instanceof OwnSource)
-                && knownPool().filter(pool -> pool.isExactly(source)).isEmpty();
+        return HookRunner.isInHook() && !isBarePool();
+    }
+
+    /** Whether the data source is a pool without a wrapper, so that its connections are the same for every thread. */
+    boolean isBarePool() {
+        return source instanceof OwnSource
+                || knownPool().filter(pool -> pool.isExactly(source)).isPresent();
+    }
+
+    StatementWatchdog watchdog() {
+        return watchdog;
     }
 
     Optional<PoolAccount> account() {
@@ -147,7 +155,7 @@ final class ConnectionBorrower {
         return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), freshReads, limits, watchdog);
     }
 
-    private SqlSession prepare(ConnectionLoan borrowed, StatementTimeouts limits) throws SQLException {
+    SqlSession prepare(ConnectionLoan borrowed, StatementTimeouts limits) throws SQLException {
         ConnectionState state = new ConnectionState(borrowed, limits);
         try {
             boolean isFirst = dialect == null;
@@ -229,7 +237,7 @@ final class ConnectionBorrower {
         return first.isDone();
     }
 
-    private ConnectionLoan fromSource() throws NoConnectionException {
+    ConnectionLoan fromSource() throws NoConnectionException {
         ConnectionLoan borrowed;
         try {
             borrowed = ConnectionLoan.from(source);
@@ -277,6 +285,8 @@ final class ConnectionBorrower {
         watchdog.forget(session);
         if (health != SqlSession.Health.GOOD) {
             drop(borrowed, health);
+        } else if (session.returnsToPool()) {
+            borrowed.discard();
         } else if (keeper != null && borrowed.spare() == null) {
             keeper.offer(borrowed);
         } else {

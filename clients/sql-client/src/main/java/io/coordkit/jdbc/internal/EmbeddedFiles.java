@@ -17,6 +17,11 @@ public final class EmbeddedFiles {
 
     private EmbeddedFiles() {}
 
+    /** Whether the database of this URL may run inside this process, in files or in memory. */
+    public static boolean isInProcess(String url) {
+        return url.matches("(?is)jdbc:h2:(?!tcp:|ssl:).*");
+    }
+
     /** Whether a connection to this URL keeps other processes out of the database. */
     public static boolean isUrl(String url) {
         return URL.matcher(url).matches();

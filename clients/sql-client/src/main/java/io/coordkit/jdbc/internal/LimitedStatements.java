@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.Threads;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
@@ -105,5 +106,15 @@ public class LimitedStatements extends Statements {
     Optional<Runnable> overrun() {
         RunningCall call = running.peek();
         return call != null && call.isOverdue() && running.remove(call) ? Optional.of(call::cancel) : Optional.empty();
+    }
+
+    /** Ends the running statement on the server, and closes the connection. Any thread may call this. */
+    void abort(Threads threads, SqlExecutor executor) {
+        RunningCall call = running.poll();
+        if (call != null) {
+            threads.start("coordkit-sql-cancel", call::cancel);
+            var unusedIsSent = call.awaitCancel();
+        }
+        new ConnectionLoan(connection(), null, 0).abort();
     }
 }

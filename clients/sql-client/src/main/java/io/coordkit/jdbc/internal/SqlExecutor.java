@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -113,7 +114,7 @@ public final class SqlExecutor {
         return once(this::open, work);
     }
 
-    private <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
+    <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
         return SqlRetryPolicy.AFTER_READ_ONLY.run(attempt -> {
             Runnable resume = connections.pause();
             try (SqlSession session = opener.run()) {
@@ -127,6 +128,11 @@ public final class SqlExecutor {
     /** As {@link #once(Work)}, on the connection that the data source gives to this thread. It never is the spare one. */
     public <T> T onceAsCaller(Work<T> work) throws SQLException {
         return once(() -> connections.openAsCaller(limits), work);
+    }
+
+    /** Returns the connections for one call that runs on this thread, and may wait for the database that long. */
+    public CallerConnections forCaller(ApplicationFramework.Suspension caller, Duration limit) {
+        return new CallerConnections(this, connections, limits, caller, limit);
     }
 
     /** Applies this executor's limits to a connection that a framework has borrowed. */
@@ -143,7 +149,7 @@ public final class SqlExecutor {
         }
     }
 
-    private SqlSession open() throws SQLException {
+    SqlSession open() throws SQLException {
         Reserved mine = reserved.get();
         SpareConnection own = mine == null ? null : mine.spare();
         // A part that opens while callers hold the pool has no spare connection yet.

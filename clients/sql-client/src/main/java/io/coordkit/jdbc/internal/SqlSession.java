@@ -29,6 +29,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private boolean hasEnded;
     private boolean runsUserCode;
     private boolean isClosed;
+    private boolean returnsToPool;
 
     /** What is known about the connection, from the best to the worst. */
     enum Health {
@@ -162,6 +163,15 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     /** Offers the connection to this place when the session ends. */
     void keepIn(SpareConnection place) {
         keeper = place;
+    }
+
+    /** Makes the connection go to its pool when the session ends, also if it is a spare one. */
+    void returnToPool() {
+        returnsToPool = true;
+    }
+
+    boolean returnsToPool() {
+        return returnsToPool;
     }
 
     /** Gives the connection back as it came. */

@@ -3,8 +3,11 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Threads;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Finds statements that take too long, and has them ended on the server. A server does not notice that its client has
@@ -19,6 +22,7 @@ public final class StatementWatchdog {
 
     private final Threads threads;
     private final Set<LimitedStatements> open = ConcurrentHashMap.newKeySet();
+    private final Map<Thread, CallerDeadline> callers = new ConcurrentHashMap<>();
     private final BackgroundLoop loop;
 
     /** Only the loop's thread writes this field. */
@@ -36,16 +40,39 @@ public final class StatementWatchdog {
 
     public void watch(LimitedStatements session) {
         open.add(session);
-        loop.runWhile(() -> !open.isEmpty() || idleScans < IDLE_SCANS);
+        ofThisThread().ifPresent(deadline -> deadline.add(session));
+        keepScanning();
+    }
+
+    /** Runs a call, and applies the deadline to all sessions that this thread opens meanwhile. */
+    <T> T until(CallerDeadline deadline, Supplier<T> call) {
+        CallerDeadline outer = callers.put(Thread.currentThread(), deadline);
+        try {
+            keepScanning();
+            return call.get();
+        } finally {
+            callers.compute(Thread.currentThread(), (thread, mine) -> outer);
+            deadline.close();
+        }
+    }
+
+    private Optional<CallerDeadline> ofThisThread() {
+        return Optional.ofNullable(callers.get(Thread.currentThread()));
+    }
+
+    private void keepScanning() {
+        loop.runWhile(() -> !open.isEmpty() || !callers.isEmpty() || idleScans < IDLE_SCANS);
     }
 
     public void forget(LimitedStatements session) {
         open.remove(session);
+        ofThisThread().ifPresent(deadline -> deadline.remove(session));
     }
 
     private void scan() {
         idleScans = open.isEmpty() ? idleScans + 1 : 0;
         // A cancel opens a connection to a server that may not answer, so each has a thread of its own.
         open.forEach(session -> session.overrun().ifPresent(end -> threads.start("coordkit-sql-cancel", end)));
+        callers.values().forEach(caller -> caller.overrun().ifPresent(end -> threads.start("coordkit-sql-abort", end)));
     }
 }

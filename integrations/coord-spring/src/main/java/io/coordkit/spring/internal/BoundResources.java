@@ -1,7 +1,10 @@
 package io.coordkit.spring.internal;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -9,7 +12,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Changes what Spring has bound to this thread, and undoes these changes at its close. Not thread-safe. */
 final class BoundResources implements AutoCloseable {
     private final Deque<Runnable> undo = new ArrayDeque<>();
-    private boolean isClosed;
 
     /** @param value null to bind nothing */
     void replace(Object key, @Nullable Object value) {
@@ -30,21 +32,47 @@ final class BoundResources implements AutoCloseable {
      * before their first statement. If the check returns, the code finds no resource.
      */
     void beforeUse(Object key, Runnable check) {
-        replace(key, new ResourceHolderSupport() {
-            @Override
-            public boolean isVoid() {
-                if (!isClosed) {
-                    check.run();
-                }
-                return true;
+        Trigger trigger = new Trigger(check);
+        replace(key, trigger);
+        undo.push(() -> trigger.isArmed = false);
+    }
+
+    /** Unbinds all resources, and returns them. Runs no check of {@link #beforeUse}. */
+    Collection<Object> hideAll() {
+        Map<Object, Object> bound = new HashMap<>(TransactionSynchronizationManager.getResourceMap());
+        bound.forEach((key, resource) -> {
+            if (resource instanceof Trigger trigger) {
+                trigger.isArmed = false;
+                undo.push(() -> trigger.isArmed = true);
             }
+            set(key, null);
+            undo.push(() -> set(key, resource));
         });
+        return bound.values();
+    }
+
+    /** Spring calls {@link #isVoid} whenever it finds or unbinds a resource. */
+    private static final class Trigger extends ResourceHolderSupport {
+        private final Runnable check;
+        private boolean isArmed = true;
+
+        Trigger(Runnable check) {
+            this.check = check;
+        }
+
+        @Override
+        public boolean isVoid() {
+            if (isArmed) {
+                check.run();
+            }
+            return true;
+        }
     }
 
     /** Idempotent. */
     @Override
     public void close() {
-        isClosed = true;
+
         while (!undo.isEmpty()) {
             undo.pop().run();
         }

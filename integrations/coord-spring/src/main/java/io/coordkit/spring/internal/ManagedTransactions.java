@@ -49,8 +49,7 @@ public final class ManagedTransactions {
         this.source = source;
         this.onlyShowsConnection =
                 !isOnlyJdbc() && DataSourceKeys.ofManager(manager).isPresent();
-        this.hasHibernate = Stream.of("org.hibernate.Session", "org.springframework.orm.jpa.JpaTransactionManager")
-                .allMatch(type -> ClassUtils.isPresent(type, ManagedTransactions.class.getClassLoader()));
+        this.hasHibernate = isHibernatePresent();
         this.sessions = hasHibernate ? HibernateSessions.of(DataSourceKeys.target(manager), beans) : Optional.empty();
         this.hasOtherManagers = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
                                 beans, PlatformTransactionManager.class, true, false)
@@ -105,6 +104,11 @@ public final class ManagedTransactions {
         TransactionTemplate template = new TransactionTemplate(manager);
         template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         return template;
+    }
+
+    static boolean isHibernatePresent() {
+        return Stream.of("org.hibernate.Session", "org.springframework.orm.jpa.JpaTransactionManager")
+                .allMatch(type -> ClassUtils.isPresent(type, ManagedTransactions.class.getClassLoader()));
     }
 
     public DataSource source() {

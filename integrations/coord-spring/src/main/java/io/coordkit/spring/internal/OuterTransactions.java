@@ -1,7 +1,9 @@
 package io.coordkit.spring.internal;
 
 import io.coordkit.internal.ApplicationFramework;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,40 @@ final class OuterTransactions implements AutoCloseable {
                 SharedConnection.run(source, transaction, outer);
             }
         }
+    }
+
+    /** Suspends the transactions, and hides all resources, so that the thread looks like a new one to Spring. */
+    static ApplicationFramework.Suspension suspendAll(DataSource source, Optional<ManagedTransactions> manager) {
+        OuterTransactions outer = new OuterTransactions(false);
+        outer.suspend();
+        Collection<Object> bound = outer.hidden.hideAll();
+        return new ApplicationFramework.Suspension() {
+            /** Without a manager of JDBC or JPA, the transaction may be one of JTA. */
+            @Override
+            public boolean isComplete() {
+                return !outer.isActive || manager.isPresent();
+            }
+
+            @Override
+            public Optional<Connection> connection() {
+                DataSource key = manager.map(ManagedTransactions::source).orElse(DataSourceKeys.of(source));
+                return outer.resources.get(key) instanceof ConnectionHolder holder
+                        ? Optional.of(holder.getConnection())
+                        : Optional.empty();
+            }
+
+            @Override
+            public void returnIdleConnections() {
+                if (!outer.isActive && !outer.isSynchronized && ManagedTransactions.isHibernatePresent()) {
+                    ViewSessions.returnIdleConnections(bound);
+                }
+            }
+
+            @Override
+            public void close() {
+                outer.close();
+            }
+        };
     }
 
     /** Released programs may nest the transactions of parts that they have built themselves, so that stays allowed. */

@@ -57,6 +57,13 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
+    public Suspension suspend(DataSource source) {
+        return hasJdbc
+                ? OuterTransactions.suspendAll(source, managerOf(source))
+                : ApplicationFramework.super.suspend(source);
+    }
+
+    @Override
     public void requireSynchronous(String name, Object code, Class<?> type) {
         if (hasContext) {
             AsyncBeans.refuse(name, code, type);

@@ -37,7 +37,7 @@ public final class CallerTransactions {
 
     /** Returns the connection of this thread's transaction: one of the runner, or one of the framework. */
     public Optional<Connection> current() {
-        return Optional.ofNullable(runner.unmanaged.get())
+        return UnmanagedTransactions.of(runner)
                 .map(LocalTransaction::connection)
                 .or(() -> framework.connection(source));
     }

@@ -6,6 +6,7 @@ import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
+import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.sql.JdbcUrl;
@@ -27,6 +28,8 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     private final UserCodeRunner runner;
     private final String name;
     private final UserCodeRunner.Work<T> work;
+    /** Null unless these are own writes on the caller's thread. */
+    private final @Nullable CallerConnections caller;
 
     /** The latest comes first. There is a second one if the first connection has refused to write. */
     private final Deque<LocalTransaction> attempts = new ArrayDeque<>(2);
@@ -34,7 +37,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     private @Nullable AdoptedConnection adopted;
     private @Nullable T result;
 
-    NewTransaction(UserCodeRunner runner, String name, UserCodeRunner.Work<T> work) {
+    NewTransaction(
+            UserCodeRunner runner, String name, UserCodeRunner.Work<T> work, @Nullable CallerConnections caller) {
+        this.caller = caller;
         this.runner = runner;
         this.name = name;
         this.work = work;
@@ -61,13 +66,14 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
                             use.run(begin(session));
                             return true;
                         }));
-        if (runner.client.followsHook()) {
-            runner.executor.onceAsCaller(session -> {
-                requireDatabaseDespiteHook(session.connection());
-                return transaction.run(session);
-            });
-        } else if (runner.framework.borrowsAsCaller()) {
-            runner.executor.onceAsCaller(transaction);
+        SqlExecutor.Work<Boolean> checked = session -> {
+            requireSameDatabase(session.connection());
+            return transaction.run(session);
+        };
+        if (caller != null) {
+            caller.once(checked);
+        } else if (runner.client.followsHook() || runner.framework.borrowsAsCaller()) {
+            runner.executor.onceAsCaller(checked);
         } else {
             runner.executor.once(transaction);
         }
@@ -121,7 +127,8 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public Connection adopt(Connection ofFramework) throws SQLException {
-        requireDatabaseDespiteHook(ofFramework);
+
+        requireSameDatabase(ofFramework);
         AdoptedConnection limited = runner.executor.adopt(ofFramework);
         adopted = limited;
         if (!work.setting().set().isEmpty()) {
@@ -130,13 +137,19 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
         return begin(limited);
     }
 
-    /** Scans and recovery run without the hook, so they would never find a row in another database. */
-    private void requireDatabaseDespiteHook(Connection connection) throws SQLException {
-        if (HookRunner.isInHook() && !runner.client.sameDatabase().isReachedBy(connection)) {
-            throw new SQLFeatureNotSupportedException("The hook has led the data source to "
-                    + JdbcUrl.place(String.valueOf(connection.getMetaData().getURL()))
-                    + ", but Coordkit's tables are in another database. Open one kit for each tenant's database");
+    /** Scans and recovery run without the caller and the hook, so they would never find a row in another database. */
+    private void requireSameDatabase(Connection connection) throws SQLException {
+        if ((caller == null && !HookRunner.isInHook())
+                || runner.client.sameDatabase().isReachedBy(connection)) {
+            return;
         }
+        String fault = " has led the data source to "
+                + JdbcUrl.place(String.valueOf(connection.getMetaData().getURL()))
+                + ", but Coordkit's tables are in another database. Open one kit for each tenant's database";
+        if (caller != null) {
+            throw new CallerConnections.WrongTables("the caller" + fault);
+        }
+        throw new SQLFeatureNotSupportedException("The hook" + fault);
     }
 
     private Connection begin(Statements sql) {
@@ -185,12 +198,11 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public void runAndCommit() throws SQLException {
-        LocalTransaction outer = runner.unmanaged.get();
-        runner.unmanaged.set(local());
+        Runnable remove = UnmanagedTransactions.add(runner, local());
         try {
             work();
         } finally {
-            runner.unmanaged.set(outer);
+            remove.run();
         }
         local().takeBack(); // other threads of the code may still run statements
         beforeCommit();
@@ -199,7 +211,10 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
-    public boolean needsSpareConnection() {
+    public boolean needsSpareConnection() throws SQLException {
+        if (caller != null) {
+            return caller.needsSpareConnection();
+        }
         // The framework may prepare its own connections for the hook's tenant.
         return !HookRunner.isInHook() && runner.executor.isPoolExhausted() && runner.executor.isIndependent();
     }

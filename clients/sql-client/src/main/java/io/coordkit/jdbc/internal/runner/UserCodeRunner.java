@@ -3,11 +3,14 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +33,6 @@ public final class UserCodeRunner {
     final SqlClient client;
     final ApplicationFramework framework;
     final SqlExecutor executor;
-
-    /** The transaction of this thread, if no framework manages it. */
-    @SuppressWarnings("ThreadLocalUsage") // each runner has its own database, and so its own transactions
-    final ThreadLocal<@Nullable LocalTransaction> unmanaged = new ThreadLocal<>();
 
     public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
         this(
@@ -75,7 +74,31 @@ public final class UserCodeRunner {
      * @param name names the transaction in messages
      */
     public <T extends @Nullable Object> T run(String name, Work<T> work) throws SQLException {
-        return BudgetPlace.<T>inTransaction(executor.budget(), new NewTransaction<>(this, name, work)::run);
+        return BudgetPlace.<T>inTransaction(executor.budget(), new NewTransaction<>(this, name, work, null)::run);
+    }
+
+    /** As {@link #run(String, Work)}, inside {@link #asCaller}. Such work takes no place in the budget. */
+    public <T extends @Nullable Object> T run(String name, Work<T> work, CallerConnections caller) throws SQLException {
+        return new NewTransaction<>(this, name, work, caller).run();
+    }
+
+    /**
+     * Runs a call with this thread's tenant and user, but apart from its transactions, sessions and earlier interrupt.
+     *
+     * @param limit after this time, the call's connections are aborted
+     */
+    public <T> T asCaller(Duration limit, Function<CallerConnections, T> call) {
+        boolean wasInterrupted = Thread.interrupted();
+        Runnable resume = UnmanagedTransactions.suspend();
+        try (ApplicationFramework.Suspension suspended = framework.suspend(client.source())) {
+            CallerConnections caller = executor.forCaller(suspended, limit);
+            return caller.inTime(() -> call.apply(caller));
+        } finally {
+            resume.run();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** The executor of the transactions, for statements that may use the same spare connection. */

@@ -87,7 +87,7 @@ public final class DetachedSqlLog implements LogAccess {
         SqlClient client = new SqlClient(source, name);
         try {
             return client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
-                    .once(session -> SqlLogAccess.find(new LogDatabase(client), session, schema));
+                    .once(session -> SqlLogAccess.find(new LogDatabase(client, false), session, schema));
         } catch (SQLException e) {
             throw failure(e);
         }

@@ -3,37 +3,47 @@ package io.coordkit.txn.core.internal.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.spi.TransactionalLog;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the calls of the transaction log, each on a connection of its own. A call is repeated if the database has rolled
  * it back because of another transaction. It is given up after 10 s, but not before the tenth attempt. Thread-safe.
  */
 public final class LogDatabase {
+    /** How many own writes run at the same time. They must leave connections for decisions and renewals. */
+    public static final int OWN_WRITES = 16;
+
     private static final SqlRetryPolicy AFTER_CONFLICT =
             after(each -> each.isContention() || each == SqlFailureKind.DUPLICATE_KEY);
     private static final SqlRetryPolicy UNLESS_LOCKED = after(SqlFailureKind.DUPLICATE_KEY::equals);
 
     private final SqlExecutor statements;
     private final UserCodeRunner work;
+    private final boolean acceptsCallers;
+    private final Semaphore turns = new Semaphore(OWN_WRITES, true);
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The coordinators that have joined through this object and have not left; guarded by the lock. */
     private final Set<String> coordinators = new HashSet<>();
 
-    public LogDatabase(SqlClient client) {
+    public LogDatabase(SqlClient client, boolean acceptsCallers) {
+        this.acceptsCallers = acceptsCallers;
         this.statements = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
         this.work = new UserCodeRunner(client, ApplicationFramework.onClassPath());
     }
@@ -57,15 +67,57 @@ public final class LogDatabase {
         return answer(what, () -> statements.call(UNLESS_LOCKED, call));
     }
 
-    /** As {@link #ask}, for a call that runs an application's local work. */
-    public <T> T askWithWork(String what, WithWork<T> call) {
-        return answer(what, () -> work.executor().repeat(AFTER_CONFLICT, attempt -> call.run(work)));
+    /**
+     * Whether own writes may be {@link CallerWork}. An embedded database cannot abort a connection, and an interrupt of
+     * the caller would close its file. And without its manager, the caller's JTA transaction cannot be suspended.
+     */
+    public boolean acceptsCallers() {
+        return acceptsCallers;
+    }
+
+    /** As {@link #ask}, for a call that runs these own writes. */
+    public <T> T askWithWork(String what, TransactionalLog.Work writes, WithWork<T> call) {
+        if (!(writes instanceof CallerWork ofCaller)) {
+            return repeated(what, call, null);
+        }
+        return work.asCaller(ofCaller.limit(), caller -> {
+            try {
+                Supplier<T> attempts = () -> repeated(what, call, caller);
+                return caller.mayWaitForCallers() ? attempts.get() : inTurn(attempts);
+            } catch (RuntimeException e) {
+                if (!caller.isOverdue()) {
+                    throw e;
+                }
+                TxnException late =
+                        new TxnException("The transaction log has not answered within " + ofCaller.limit(), null);
+                late.addSuppressed(e); // as a cause, it would count as the database's answer
+                throw late;
+            }
+        });
+    }
+
+    private <T> T inTurn(Supplier<T> call) {
+        try {
+            turns.acquire();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TxnException("Interrupted while waiting for the own writes of other callers", e);
+        }
+        try {
+            return call.get();
+        } finally {
+            turns.release();
+        }
+    }
+
+    private <T> T repeated(String what, WithWork<T> call, @Nullable CallerConnections caller) {
+        return answer(what, () -> work.executor().repeat(AFTER_CONFLICT, attempt -> call.run(work, caller)));
     }
 
     /** A call that runs local work. */
     @FunctionalInterface
     public interface WithWork<T> {
-        T run(UserCodeRunner runner) throws SQLException;
+        T run(UserCodeRunner runner, @Nullable CallerConnections caller) throws SQLException;
     }
 
     /** As {@link #ask}, but runs the statements in one transaction. */

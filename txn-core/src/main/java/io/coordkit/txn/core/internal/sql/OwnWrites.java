@@ -2,6 +2,7 @@ package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
@@ -15,12 +16,14 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** One attempt to commit the application's own writes together with the decision. Not thread-safe. */
 public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
     /** The server rolls the writes back after this time without a statement, in case this machine has died. */
     private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
+    private final LogDatabase database;
     private final LogTable table;
     private final TxnProposal commit;
     private final TxnFacts facts;
@@ -31,7 +34,9 @@ public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
 
     private boolean isTooLate;
 
-    public OwnWrites(LogTable table, TxnProposal commit, TxnFacts facts, TransactionalLog.Work work) {
+    public OwnWrites(
+            LogDatabase database, LogTable table, TxnProposal commit, TxnFacts facts, TransactionalLog.Work work) {
+        this.database = database;
         this.table = table;
         this.commit = commit;
         this.facts = facts;
@@ -41,12 +46,15 @@ public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
     /**
      * Returns the entry in the log, which may be that of another decision.
      *
+     * @param caller null on a thread of the coordinator
      * @throws WorkFailedException if the work failed and was rolled back, and the cause was not a conflict with another
      *     transaction
      */
-    public TxnRecord decide(UserCodeRunner runner) throws SQLException {
+    public TxnRecord decide(UserCodeRunner runner, @Nullable CallerConnections caller) throws SQLException {
         try {
-            return runner.run(commit.gid(), this);
+            return caller == null ? runner.run(commit.gid(), this) : runner.run(commit.gid(), this, caller);
+        } catch (CallerConnections.WrongTables e) {
+            throw new WorkFailedException(commit.gid(), e);
         } catch (SQLException | RuntimeException e) {
             SqlFailureKind failure = SqlFailureKind.of(e);
             if (isWorking) {
@@ -67,7 +75,17 @@ public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
 
     @Override
     public Optional<SqlExecutor.Work<Optional<TxnRecord>>> shortcut() {
-        return Optional.of(session -> table.find(session, commit.gid()));
+        return Optional.of(session -> {
+            try {
+                return table.find(session, commit.gid());
+            } catch (SQLException e) {
+                if (SqlFailureKind.of(e) != SqlFailureKind.NO_RIGHT) {
+                    throw e;
+                }
+                // The data source has given this connection the role of the caller's tenant.
+                return database.ask("reading of '" + commit.gid() + "'", own -> table.find(own, commit.gid()));
+            }
+        });
     }
 
     @Override

@@ -1,0 +1,170 @@
+package io.coordkit.jdbc.internal;
+
+import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Borrows the connections for one call on the application's thread. A wrapper around the pool may prepare them for that
+ * thread's tenant, so the thread asks the data source itself. There are two exceptions.
+ *
+ * <p><b>The pool is exhausted.</b> Callers may hold all its connections, so waiting could be a deadlock. But the wrapper
+ * has not prepared the spare connection for this caller. The call uses it only if the database shows no sign that this
+ * matters. Otherwise the spare connection goes to the pool, where the wrapper can prepare it.
+ *
+ * <p><b>The connection may be that of the caller's transaction,</b> which no framework has suspended. Another thread then
+ * borrows a connection, which must lead to the same tables.
+ *
+ * <p>Not thread-safe.
+ */
+public final class CallerConnections {
+    /** A pool that gives no connection for this long may be blocked, and not only busy. */
+    private static final Duration STALL = Duration.ofMillis(500);
+
+    private final SqlExecutor executor;
+    private final ConnectionBorrower connections;
+    private final StatementTimeouts limits;
+    private final ApplicationFramework.Suspension caller;
+    private final CallerDeadline deadline;
+
+    /** The call has not begun, because its writes would go to the wrong tables. */
+    public static final class WrongTables extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        public WrongTables(String reason) {
+            super("Own writes are refused, because " + reason + ". If they need nothing of the caller's thread, set"
+                    + " own-writes-as-caller to false");
+        }
+    }
+
+    /** Where the unqualified names of a connection lead, and with whose rights. */
+    private record Target(String url, List<String> schemas, String user) {
+        static Target of(Statements sql) throws SQLException {
+            return new Target(
+                    String.valueOf(sql.connection().getMetaData().getURL()),
+                    sql.dialect().searchPath(sql),
+                    sql.one(row -> row.getString(1), "SELECT CURRENT_USER"));
+        }
+    }
+
+    CallerConnections(
+            SqlExecutor executor,
+            ConnectionBorrower connections,
+            StatementTimeouts limits,
+            ApplicationFramework.Suspension caller,
+            Duration limit) {
+        this.executor = executor;
+        this.connections = connections;
+        this.limits = limits;
+        this.caller = caller;
+        this.deadline = new CallerDeadline(limit, session -> session.abort(connections.threads(), executor));
+    }
+
+    /** Runs the call under its {@link CallerDeadline}. */
+    public <T> T inTime(Supplier<T> call) {
+        return connections.watchdog().until(deadline, call);
+    }
+
+    public boolean isOverdue() {
+        return deadline.hasPassed();
+    }
+
+    /** Whether the call may wait in the pool until other callers have ended, although there is a spare connection. */
+    public boolean mayWaitForCallers() {
+        return !connections.isBarePool() && connections.knownPool().isPresent();
+    }
+
+    /** As {@link SqlExecutor#once(SqlExecutor.Work)}. */
+    public <T> T once(SqlExecutor.Work<T> work) throws SQLException {
+        return executor.once(connections.isBarePool() ? executor::open : this::openBehindWrapper, work);
+    }
+
+    /** Whether the pool is exhausted, and the spare connection can replace one that is prepared for the caller. */
+    public boolean needsSpareConnection() throws SQLException {
+        return staysExhausted() && executor.once(spareFits());
+    }
+
+    private boolean staysExhausted() {
+        if (executor.isPoolExhausted()) {
+            caller.returnIdleConnections();
+        }
+        return isOnlySpareLeft();
+    }
+
+    private boolean isOnlySpareLeft() {
+        return executor.isPoolExhausted() && executor.isIndependent();
+    }
+
+    private SqlSession openBehindWrapper() throws SQLException {
+        if (!staysExhausted() || caller.connection().isEmpty()) {
+            long began = System.nanoTime();
+            Optional<ConnectionLoan> prepared = deadline.borrowUnless(
+                    () -> System.nanoTime() - began > STALL.toNanos() && isOnlySpareLeft(), connections::fromSource);
+            if (prepared.isPresent()) {
+                return apartFromCaller(prepared.get());
+            }
+            caller.returnIdleConnections();
+        }
+        Optional<SqlSession> spare = openUnpreparedIf(spareFits());
+        return spare.isPresent() ? spare.get() : apartFromCaller(connections.fromSource());
+    }
+
+    /** A connection that the caller holds shows what the wrapper would do. Without one, only the database can tell. */
+    private SqlExecutor.Work<Boolean> spareFits() throws SQLException {
+        if (HookRunner.isInHook()) {
+            return spare -> false;
+        }
+        Optional<Connection> held = caller.connection();
+        Target wanted = held.isPresent() ? Target.of(Statements.on(held.get())) : null;
+        return spare -> (wanted == null
+                        ? isRoutedToSamePool() && !spare.dialect().hasOtherSchemas(spare)
+                        : wanted.equals(Target.of(spare)))
+                && !spare.dialect().readsSessionVariables(spare);
+    }
+
+    /** A router unwraps to the pool of this thread's tenant. */
+    private boolean isRoutedToSamePool() {
+        return KnownPool.of(connections.source(), 0)
+                .map(KnownPool::identity)
+                .equals(connections.knownPool().map(KnownPool::identity));
+    }
+
+    private SqlSession apartFromCaller(ConnectionLoan prepared) throws SQLException {
+        Target wanted;
+        try {
+            boolean isFree = caller.isComplete() || prepared.connection().getAutoCommit();
+            wanted = isFree ? null : Target.of(Statements.on(prepared.connection()));
+        } catch (SQLException | RuntimeException e) {
+            prepared.close();
+            throw e;
+        }
+        if (wanted == null) {
+            return connections.prepare(prepared, limits);
+        }
+        prepared.close();
+        return openUnpreparedIf(other -> wanted.equals(Target.of(other)))
+                .orElseThrow(() -> new WrongTables(
+                        "the data source prepares its connections for the caller, and this one may belong to an open"
+                                + " transaction. Call run outside of a transaction, with a pool in auto-commit mode"));
+    }
+
+    private Optional<SqlSession> openUnpreparedIf(SqlExecutor.Work<Boolean> condition) throws SQLException {
+        SqlSession session = executor.open();
+        boolean fits = false;
+        try {
+            fits = SqlExecutor.run(session, condition);
+            return fits ? Optional.of(session) : Optional.empty();
+        } finally {
+            if (!fits) {
+                session.returnToPool();
+                session.close();
+            }
+        }
+    }
+}

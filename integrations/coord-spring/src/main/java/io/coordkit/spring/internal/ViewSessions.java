@@ -1,0 +1,33 @@
+package io.coordkit.spring.internal;
+
+import java.util.Collection;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
+import org.springframework.orm.jpa.EntityManagerHolder;
+
+/** The sessions that open-in-view binds to a request's thread. Needs Hibernate and {@code spring-orm}. */
+public final class ViewSessions {
+    private ViewSessions() {}
+
+    /** Makes the idle sessions among these resources of a thread return their connections. Entities stay attached. */
+    public static void returnIdleConnections(Collection<Object> resources) {
+        for (Object resource : resources) {
+            if (resource instanceof EntityManagerHolder holder
+                    && holder.getEntityManager().isOpen()
+                    && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session
+                    && !session.isTransactionInProgress()) {
+                returnIfIdle(session.getJdbcCoordinator().getLogicalConnection());
+            }
+        }
+    }
+
+    /** A connection with an open stream of results is not idle. */
+    private static void returnIfIdle(LogicalConnectionImplementor connection) {
+        if (connection.isPhysicallyConnected()
+                && connection.getConnectionHandlingMode() == PhysicalConnectionHandlingMode.DELAYED_ACQUISITION_AND_HOLD
+                && !connection.getResourceRegistry().hasRegisteredResources()) {
+            connection.manualDisconnect();
+        }
+    }
+}
