@@ -13,6 +13,7 @@ import io.coordkit.CoordkitSetup;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
+import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantSteps;
@@ -22,8 +23,10 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.net.InetSocketAddress;
 import java.net.URL;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.Jdbi;
@@ -197,7 +200,16 @@ class OneObjectSettingsTest {
                 mistake(
                         "different steps",
                         setup -> setup.participant(STOCK, Bookshop.stock()).serve(STOCK, Bookshop.stock())),
-                mistake("has a dot", setup -> setup.participant(ParticipantType.of("a.b", Codec.text()), URL, ACCESS)),
+                mistake("a tag cannot have a dot", setup -> setup.set("coordkit.ids.shop.order.type", "segment")),
+                mistake(
+                        "a database cannot have a dot",
+                        setup -> setup.set("coordkit.two-phase.databases.shop.eu.jdbc-url", "jdbc:h2:mem:")),
+                mistake(
+                        "Unknown setting coordkit.tcc.participants.stock.url",
+                        setup -> setup.set("coordkit.tcc.participants.stock.url", URL)),
+                mistake(
+                        "Unknown setting coordkit.outbox.destinations.mail.secret",
+                        setup -> setup.set("coordkit.outbox.destinations.mail.secret", "no-message-shows")),
                 mistake("unknown kind", setup -> setup.participant(STOCK, new ParticipantSteps<>() {})),
                 mistake("must begin with coordkit.", setup -> setup.set("locks.uri", "memory:x")),
                 mistake("did you mean coordkit.locks.uri?", setup -> setup.set("coordkit.lock.uri", "memory:x")),
@@ -229,6 +241,30 @@ class OneObjectSettingsTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(remedy)
                 .hasMessageNotContaining("no-message-shows");
+    }
+
+    @Test
+    void namesOfParticipantsAndDestinations_mayHaveDots() throws Exception {
+        CompletableFuture<String> arrived = new CompletableFuture<>();
+        try (Coordkit receiver = Coordkit.on(shop.pool)
+                        .serveAsync(
+                                "shop.orders",
+                                message -> CompletableFuture.supplyAsync(() -> arrived.complete(message.destination())))
+                        .listen(new InetSocketAddress("127.0.0.1", 0), HttpAccess.open())
+                        .open();
+                Coordkit kit = Coordkit.on(shop.pool)
+                        .participant(ParticipantType.of("eu.stock", Codec.text()), URL, ACCESS)
+                        .destination("eu.mail", URL, ACCESS)
+                        .set("coordkit.tcc.participants.eu.payments", URL)
+                        .set("coordkit.sagas.participants.eu.payments", URL)
+                        .set("coordkit.two-phase.participants.eu.payments", URL)
+                        .set("coordkit.outbox.destinations.shop", URL)
+                        .set("coordkit.outbox.destinations.shop.orders", "http://127.0.0.1:" + receiver.port())
+                        .open()) {
+            Outbox outbox = kit.outbox();
+            outbox.inTransaction(connection -> outbox.send("shop.orders", null, new byte[0]));
+            assertThat(arrived).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("shop.orders");
+        }
     }
 
     @Test

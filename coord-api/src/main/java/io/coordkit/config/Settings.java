@@ -146,6 +146,11 @@ public final class Settings {
         return prefix + key;
     }
 
+    /** Internal: applications should not call this method. */
+    public Set<String> keys() {
+        return new TreeSet<>(values.keySet());
+    }
+
     /** Returns the part of each key before its first dot, for example {@code locks} for the key {@code locks.uri}. */
     public Set<String> names() {
         Set<String> names = new TreeSet<>();

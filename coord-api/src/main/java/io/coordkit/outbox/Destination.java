@@ -4,7 +4,8 @@ package io.coordkit.outbox;
  * Receives the messages of an {@link Outbox}. Several threads call it at the same time, for different keys.
  *
  * <p>A lambda that returns a future fits this interface too, but nothing waits for that future, and messages get lost.
- * Use an {@link AsyncDestination} for such a client, or the module {@code coord-kafka} for Kafka.
+ * Pass such a lambda to {@link io.coordkit.CoordkitSetup#asyncDestination} or {@link Outbox#deliverToAsync}. Only the
+ * stages of the module {@code coord-kafka} are awaited here too.
  */
 @FunctionalInterface
 public interface Destination {

@@ -20,14 +20,16 @@ public final class OutboxSetting {
             .help("How long the messages that a dead process has claimed wait");
     public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "30s", "10ms", "1d")
             .help("How long a delivery may take before it is interrupted and repeated. It doubles after each"
-                    + " timeout, up to 8 times this value. For Kafka, it only causes a warning.");
+                    + " timeout, up to 8 times this value. For Kafka and futures, it"
+                    + " [first causes a warning](../guides/messages.md#acknowledging-later).");
     public static final Setting<Duration> RETRY_FIRST =
             TABLE.duration("retry-first", "1s", "10ms", "1d").help("The wait after the first failed delivery");
     public static final Setting<Duration> RETRY_MAX =
             TABLE.duration("retry-max", "1m", "10ms", "1d").help("The longest wait between two attempts");
     public static final Setting<Integer> CONCURRENCY = TABLE.number("concurrency", 1, 256)
             .byDefault(8)
-            .help("The maximum number of concurrent calls of this process to one destination. Unless you set it,"
+            .help("The maximum number of concurrent calls of this process to one destination. If you set it,"
+                    + " unacknowledged Kafka records and futures count too. Otherwise,"
                     + " it [adapts to the pool and to calls that hang](../production/overload.md).");
     public static final Setting<Duration> INBOX_RETENTION =
             TABLE.duration("inbox-retention", "7d", "1s", "36500d").help("How long an inbox remembers an id");

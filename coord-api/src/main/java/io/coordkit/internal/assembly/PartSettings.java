@@ -43,6 +43,22 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
         serviceName(all);
         all.refuseUnread();
         all.below("participants").refuseNamesOtherThan(ParticipantSetting.TABLE.names());
+        refuseDots(all.below("ids"), "a tag", "type");
+        refuseDots(all.below("two-phase.databases"), "a database", "jdbc-url");
+    }
+
+    /** Otherwise {@code shop.order.type} would cause a complaint that {@code shop.type} is missing. */
+    private static void refuseDots(Settings named, String what, String required) {
+        Set<String> keys = named.keys();
+        for (String key : keys) {
+            String[] words = key.split("\\.", -1);
+            if (words.length > 2
+                    && !words[1].equals(SegmentSetting.FLOOR.name())
+                    && !keys.contains(words[0] + "." + required)) {
+                throw new ConfigurationException("Unknown setting " + named.fullKey(key) + ". The name of " + what
+                        + " cannot have a dot here. Use a hyphen");
+            }
+        }
     }
 
     /** Whether the user has set something below this beginning of a key, such as {@code locks}. */

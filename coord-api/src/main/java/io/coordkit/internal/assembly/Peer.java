@@ -39,8 +39,8 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         Settings addresses = part.below(kind);
         Settings endpoints = part.below("endpoints");
         Map<String, Peer> peers = declared(part.context(), endpoints);
-        for (String name : addresses.names()) {
-            String url = addresses.requireText(name);
+        for (String name : addresses.keys()) {
+            String url = address(addresses, name);
             peers.putIfAbsent(
                     name,
                     new Peer(
@@ -52,7 +52,7 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         }
         // A peer from the code has no key that a refusal could name.
         peers.forEach((name, peer) -> {
-            if (addresses.names().contains(name)) {
+            if (addresses.keys().contains(name)) {
                 Setting.naming(part, kind + "." + name, () -> {
                     open.accept(peer);
                     return peer;
@@ -63,6 +63,16 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         });
         addresses.refuseUnread();
         endpoints.refuseUnread();
+    }
+
+    /** A name may have dots. But a key such as {@code stock.url} or {@code stock.secret} is a mistake, and names no peer. */
+    private static String address(Settings addresses, String name) {
+        String value = addresses.requireText(name);
+        if (name.contains(".") && (name.matches(".*\\.ur[il]") || !value.matches("(?s)(app:|[\\w+.-]+:/).*"))) {
+            throw new ConfigurationException("Unknown setting " + addresses.fullKey(name) + ". The form is "
+                    + addresses.fullKey("<name>") + "=scheme://host:port, and the name does not end in .url or .uri");
+        }
+        return value;
     }
 
     /** Returns those that the code has declared, by name. */
@@ -90,7 +100,7 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
     /** Two-phase commit has the declared participants of TCC too, unless it uses their names for something else. */
     private static Map<String, Peer> ofTwoPhase(ServiceDescription service, Settings endpoints) {
         Settings all = new PartSettings(service).all();
-        Set<String> set = all.below("two-phase.participants").names();
+        Set<String> set = all.below("two-phase.participants").keys();
         Settings ofDeclared = set.isEmpty() && !endpoints.names().isEmpty() ? endpoints : all.below("tcc.endpoints");
         Map<String, Peer> peers = declared(service, BranchEndpoint.class, service.remotes(false), ofDeclared);
         peers.keySet().removeAll(set);

@@ -142,7 +142,7 @@ public final class ServiceDescription {
     }
 
     public <Q, R> void addOwn(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
-        String participant = partOfAKey("participant", type.name());
+        String participant = type.name();
         requireNew("participant", participant, !own.contains(participant) && !remotes.containsKey(participant));
         addLocal(type, steps);
         own.add(participant);
@@ -165,7 +165,7 @@ public final class ServiceDescription {
     }
 
     public void addRemote(String participant, Remote remote) {
-        partOfAKey("participant", participant);
+
         requireNew(
                 "participant",
                 participant,
@@ -178,7 +178,7 @@ public final class ServiceDescription {
     }
 
     public void addRemoteDestination(String destination, Remote remote) {
-        requireNewDestination(partOfAKey("destination", destination));
+        requireNewDestination(destination);
         remoteDestinations.put(destination, remote);
     }
 
@@ -222,7 +222,7 @@ public final class ServiceDescription {
                         && remote.participant().name().equals(participant));
     }
 
-    /** Dots separate the names in the key of a setting. */
+    /** For a name in the middle of the key of a setting, where a dot ends it. */
     static String partOfAKey(String what, String name) {
         if (name.contains(".")) {
             throw new ConfigurationException(

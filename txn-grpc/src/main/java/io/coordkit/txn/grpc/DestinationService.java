@@ -30,6 +30,7 @@ final class DestinationService extends MessageDestinationGrpc.MessageDestination
                             request.getDestination(),
                             key,
                             request.getContent().toByteArray())
+                    .withHeaders(request.getHeadersMap())
                     .withAttempt(request.getAttempt())
                     .withTraceparent(TraceHeaders.ofClient());
         } catch (IllegalArgumentException e) {

@@ -52,6 +52,7 @@ public final class GrpcMessages {
                 .setId(message.id())
                 .setKey(message.key().orElse(""))
                 .setContent(ByteString.copyFrom(message.bytes()))
+                .putAllHeaders(message.headers())
                 .setAttempt(message.attempt())
                 .build();
         return link.call(

@@ -41,6 +41,7 @@ final class HttpProtocol {
     static final String DESTINATION = "coordkit-destination";
     static final String MESSAGE_ID = "coordkit-message-id";
     static final String KEY = "coordkit-key";
+    static final String HEADERS = "coordkit-headers";
     static final String TRACEPARENT = "traceparent";
     static final String AUTHORIZATION = "authorization";
     static final String CONTENT_TYPE = "content-type";

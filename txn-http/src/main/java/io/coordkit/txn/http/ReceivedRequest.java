@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.internal.LogContext;
 import io.coordkit.internal.LogText;
+import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
@@ -80,6 +81,7 @@ final class ReceivedRequest {
         requireWhole(body);
         String key = headers.apply(HttpProtocol.KEY) == null ? null : read(HttpProtocol.KEY, HttpProtocol::decode);
         return io.coordkit.outbox.Message.of(name(HttpProtocol.MESSAGE_ID), name(HttpProtocol.DESTINATION), key, body)
+                .withHeaders(MessageHeaders.decode(optional(HttpProtocol.HEADERS)))
                 .withAttempt(attempt())
                 .withTraceparent(optional(HttpProtocol.TRACEPARENT));
     }

@@ -3,6 +3,7 @@ package io.coordkit.txn.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.internal.LogContext;
+import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.spi.BranchCall;
@@ -68,6 +69,9 @@ final class RequestWriter {
         headers.put(HttpProtocol.MESSAGE_ID, message.id());
         headers.put(HttpProtocol.ATTEMPT, Integer.toString(message.attempt()));
         message.key().ifPresent(key -> headers.put(HttpProtocol.KEY, HttpProtocol.encode(key)));
+        if (!message.headers().isEmpty()) {
+            headers.put(HttpProtocol.HEADERS, MessageHeaders.encode(message.headers()));
+        }
         return withBody(headers, message.bytes());
     }
 

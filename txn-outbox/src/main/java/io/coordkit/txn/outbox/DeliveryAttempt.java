@@ -9,10 +9,13 @@ import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.internal.AttachedStages;
+import io.coordkit.outbox.internal.MessageHeaders;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt for one message: calls the destination, and records its answer in the batch. Used by one thread at a time. */
@@ -22,6 +25,11 @@ final class DeliveryAttempt {
     record Target(String name, Destination destination, SenderParts parts, DeliveryFailureReports reports) {
         boolean isAsync() {
             return destination instanceof AsyncDestination;
+        }
+
+        /** Whether no thread waits for an answer. If the user has set a limit, the number of threads enforces it. */
+        boolean freesThreads() {
+            return isAsync() && !parts.isConcurrencySet();
         }
     }
 
@@ -34,6 +42,7 @@ final class DeliveryAttempt {
     private final StoredMessage stored;
     private final Duration limit;
     private final long began = System.nanoTime();
+    private @Nullable CompletionStage<?> stage;
 
     DeliveryAttempt(Target target, MessageBatch batch, StoredMessage stored) {
         this.target = target;
@@ -67,13 +76,18 @@ final class DeliveryAttempt {
                 .map(body -> Message.of(
                                 stored.id(), target.name(), stored.key().text().orElse(null), body)
                         .withAttempt(stored.failures() + 1)
+                        .withHeaders(MessageHeaders.decode(stored.headers()))
                         .withTraceparent(stored.traceparent()));
     }
 
     private void send(Message message) throws Exception {
         if (target.destination() instanceof AsyncDestination async) {
-            var stage = inContext(message, () -> AttachedStages.send(async, message));
+            stage = inContext(message, () -> AttachedStages.send(async, message));
             var unused = stage.whenComplete((result, failure) -> answered(unwrapped(failure)));
+            unused = batch.givenUp.thenRun(() -> answered(new TimeoutException()));
+            if (!target.freesThreads()) {
+                answer.get();
+            }
         } else {
             inContext(message, () -> CallLimit.announce(limit, () -> deliver(message)));
             answered(null);
@@ -125,7 +139,21 @@ final class DeliveryAttempt {
         }
     }
 
+    /** Lets a client that supports this end its request, so that the repeat does not run beside it. */
+    private void cancelStage() {
+        try {
+            if (stage != null) {
+                stage.toCompletableFuture().cancel(true);
+            }
+        } catch (UnsupportedOperationException e) {
+            // This kind of stage cannot be cancelled.
+        }
+    }
+
     private void failed(Throwable thrown) {
+        if (batch.givenUp.isDone()) {
+            cancelStage();
+        }
         if (parts.gate().hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
             batch.end(null);
             return;

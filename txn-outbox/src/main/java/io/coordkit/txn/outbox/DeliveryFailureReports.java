@@ -48,6 +48,10 @@ final class DeliveryFailureReports {
         report(stored, error, "The repeat may take " + parts.timeLimits().after(error) + ". " + MORE_TIME, null);
     }
 
+    void givenUp(StoredMessage stored, String error) {
+        report(stored, error, "Give the destination's client a time limit. " + MORE_TIME, null);
+    }
+
     private void report(StoredMessage stored, String error, String advice, @Nullable Throwable cause) {
         int attempt = stored.failures() + 1;
         parts.observer().on(new OutboxEvents.MessageFailed(name, stored.id(), attempt, error));
@@ -94,11 +98,12 @@ final class DeliveryFailureReports {
         if (lateReturns.tryPass()) {
             log.warn(
                     "Message {} to '{}' is not acknowledged after {}. It is not lost. Its key waits until the"
-                            + " destination's client succeeds or gives up. Check that the destination is reachable."
-                            + " If its client has no time limit, set one, and restart the process",
+                            + " destination's client succeeds or gives up, at most for {}. Check that the"
+                            + " destination is reachable, and that its client has a time limit",
                     stored.id(),
                     name,
-                    parts.timeLimits().after(stored.lastError()));
+                    parts.timeLimits().after(stored.lastError()),
+                    parts.stageLimit());
         }
     }
 

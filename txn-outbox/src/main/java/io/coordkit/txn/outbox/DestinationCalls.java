@@ -49,9 +49,9 @@ final class DestinationCalls {
                 () -> parts.gate().tryEnter().ifPresentOrElse(pass -> run(batch, null, pass, end), end));
     }
 
-    /** Whether the destination acknowledges later. */
-    boolean isAsync() {
-        return target.isAsync();
+    /** Whether the destination acknowledges later, and no thread waits for that. */
+    boolean freesThreads() {
+        return target.freesThreads();
     }
 
     /** The number of batches that have a thread or wait for a thread or an answer, even if they have ended. */
@@ -113,10 +113,14 @@ final class DestinationCalls {
         return Optional.empty();
     }
 
-    /** Ends the batch if its call has exceeded the time limit. A destination that acknowledges later has its own. */
+    /** Ends the batch if its call has exceeded the time limit. A destination that acknowledges later gets longer. */
     void limit(MessageBatch batch, long now) {
-        if (isAsync()) {
+        if (target.isAsync()) {
             batch.reportLateCall(now, parts.timeLimits()).ifPresent(reports::unanswered);
+            batch.abortCallAfter(now, parts.stageLimit()).ifPresent(stored -> {
+                batch.givenUp.complete(true);
+                reports.givenUp(stored, batch.error().orElseThrow());
+            });
         } else {
             batch.abortLateCall(now, parts.timeLimits())
                     .ifPresent(stored -> reports.timedOut(stored, batch.error().orElseThrow()));

@@ -1,8 +1,10 @@
 package io.coordkit.txn.outbox;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +17,17 @@ final class MessageBatch {
 
     final long claim;
     final long claimed;
-    final List<StoredMessage> messages;
+
+    /** Completes if the outbox no longer waits for the stage of the current call. */
+    final CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
+
+    /** Changed only by {@link #splitOff}. */
+    volatile List<StoredMessage> messages;
 
     /** Whether the key may have later messages, which wait for this batch. Used only by the sender's thread. */
     boolean hasFollowers;
 
+    private final AttemptKind attempt;
     private long leaseBegan;
     private int delivered;
     private @Nullable String error;
@@ -36,6 +44,7 @@ final class MessageBatch {
         this.claimed = claimed;
         this.leaseBegan = claimed;
         this.messages = messages;
+        this.attempt = messages.get(0).attempt();
     }
 
     MessageKey key() {
@@ -43,7 +52,7 @@ final class MessageBatch {
     }
 
     AttemptKind attempt() {
-        return messages.get(0).attempt();
+        return attempt;
     }
 
     /** Whether a further message may be delivered. If not, the batch has ended. */
@@ -94,9 +103,32 @@ final class MessageBatch {
 
     /** Ends the batch if its call has exceeded its time limit, and returns the message of this call. */
     synchronized Optional<StoredMessage> abortLateCall(long now, DeliveryTimeLimits limits) {
-        return isLate(now, limits) && abort(DeliveryTimeLimits.error(limit(limits)))
+        return isCalling ? abortCallAfter(now, limit(limits)) : Optional.empty();
+    }
+
+    /** As {@link #abortLateCall}, with the same limit for each attempt. */
+    synchronized Optional<StoredMessage> abortCallAfter(long now, Duration limit) {
+        return hasCalledFor(now, limit) && abort(DeliveryTimeLimits.error(limit))
                 ? Optional.of(messages.get(delivered))
                 : Optional.empty();
+    }
+
+    synchronized boolean hasCalledFor(long now, Duration time) {
+        return isCalling && now - callBegan >= time.toNanos();
+    }
+
+    /** Keeps only the message of the running call. Returns the others as a batch whose result must be stored. */
+    synchronized Optional<MessageBatch> splitOff() {
+        if (hasEnded || !isCalling || messages.size() == 1) {
+            return Optional.empty();
+        }
+        List<StoredMessage> others = new ArrayList<>(messages);
+        messages = List.of(others.remove(delivered));
+        MessageBatch rest = new MessageBatch(claim, claimed, others);
+        rest.delivered = delivered;
+        hasFollowers |= delivered < others.size();
+        delivered = 0;
+        return Optional.of(rest);
     }
 
     /** Returns the message of a call that was late at that time and still runs, but only once. */
@@ -109,7 +141,7 @@ final class MessageBatch {
     }
 
     private boolean isLate(long time, DeliveryTimeLimits limits) {
-        return isCalling && time - callBegan >= limit(limits).toNanos();
+        return isCalling && hasCalledFor(time, limit(limits));
     }
 
     private Duration limit(DeliveryTimeLimits limits) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads, claims and acknowledges messages. Each statement commits by itself, so a process that is paused holds no lock.
@@ -41,20 +42,33 @@ final class MessageClaims {
 
     /** Returns messages in the order of keys and numbers. The first message of each key is its oldest one. */
     List<StoredMessage> page(String destination, MessageKey from, int limit) {
+        if (!sql.headers.isKnown()) {
+            List<StoredMessage> page = page(destination, from, limit, "NULL");
+            if (page.stream().noneMatch(StoredMessage::isDue) || !executor.call(REPEATS, sql.headers::exists)) {
+                return page;
+            }
+        }
+        return page(destination, from, limit, ifDue(HeaderColumn.NAME));
+    }
+
+    private List<StoredMessage> page(String destination, MessageKey from, int limit, String headers) {
         String query = "SELECT seq, id, message_key, failures, due_ms, traceparent, created_ms, " + sql.now
                 + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN " + sql.body + " END,"
-                + " claim, CASE WHEN due_ms <= " + sql.now + " THEN last_error END FROM "
+                + " claim, " + ifDue("last_error") + ", " + headers + " FROM "
                 + sql.byKey()
                 + " WHERE destination = ? AND message_key >= ? ORDER BY destination, message_key, seq LIMIT " + limit;
         return call(session -> session.list(MessageClaims::stored, query, destination, from.bytes()));
+    }
+
+    private String ifDue(String column) {
+        return "CASE WHEN due_ms <= " + sql.now + " THEN " + column + " END";
     }
 
     private static StoredMessage stored(ResultSet row) throws SQLException {
         long now = row.getLong(8);
         long claim = row.getLong(10);
         boolean isAbandoned = !row.wasNull() && row.getLong(5) != 0;
-        byte[] bytes = row.getBytes(11);
-        String error = bytes == null ? "" : new String(bytes, UTF_8);
+        String error = text(row.getBytes(11));
         return new StoredMessage(
                 row.getLong(1),
                 row.getString(2),
@@ -65,9 +79,14 @@ final class MessageClaims {
                 DeliveryCrashes.count(claim, isAbandoned, error),
                 row.getLong(5) <= now,
                 Objects.requireNonNullElse(row.getString(6), ""),
+                text(row.getBytes(12)),
                 row.getBytes(9),
                 row.getLong(7),
                 now);
+    }
+
+    private static String text(byte @Nullable [] bytes) {
+        return bytes == null ? "" : new String(bytes, UTF_8);
     }
 
     /** Claims those of the messages that are still due, and returns their numbers. */

@@ -13,7 +13,9 @@ import java.util.stream.Collectors;
  * The batches that one sender has claimed. Stores their results, renews their leases, and decides how many messages the
  * sender may claim. That number grows while the destination is fast. If it is slow, the sender claims only what its
  * threads can start at once, and leaves the rest to other processes. A destination that acknowledges later needs no
- * thread while it waits, so it always gets the greatest number. Used only by the sender's thread.
+ * thread while it waits, so it always gets the greatest number. Some of its keys may get no answer, as with an offline
+ * partition. Each of these keeps only one message, and they get a second room of that size. Used only by the sender's
+ * thread.
  */
 final class OpenBatches {
     private static final int MOST_MESSAGES = 2048;
@@ -22,7 +24,10 @@ final class OpenBatches {
     /** A batch has only one message in flight. Small batches leave room for many keys. */
     private static final int PER_ASYNC_KEY = 16;
 
-    /** After this many failures in a row, the destination counts as down. */
+    /** A key moves to the second room after this time without an answer. */
+    private static final Duration OVERDUE = Duration.ofSeconds(3);
+
+    /** After this many failures in a row, the destination counts as down. Those just after a success do not count. */
     private static final int OUTAGE = 64;
 
     private final SenderParts parts;
@@ -33,6 +38,9 @@ final class OpenBatches {
     /** Aborted batches whose call ignores its interrupt. Their keys wait, or one key could use up all threads. */
     private final Map<MessageKey, MessageBatch> stuck = new HashMap<>();
 
+    /** What was split off from batches that wait for an answer, by claim. */
+    private final Map<Long, List<MessageBatch>> splitOff = new HashMap<>();
+
     private final Map<AttemptKind, Load> loads = new EnumMap<>(AttemptKind.class);
     private final int threads;
     private final int leastWindow;
@@ -42,11 +50,13 @@ final class OpenBatches {
 
     private int window;
     private int failuresInARow;
+    private long lastSuccess = System.nanoTime() - MessageBatch.TURN;
 
     /** The open batches of one kind, and their messages. */
     private static final class Load {
         int batches;
         int messages;
+        int overdue;
     }
 
     OpenBatches(SenderParts parts, DestinationCalls calls) {
@@ -54,7 +64,7 @@ final class OpenBatches {
         this.claims = parts.claims();
         this.calls = calls;
         this.threads = calls.concurrency.usual();
-        this.leastWindow = calls.isAsync() ? MOST_MESSAGES : threads;
+        this.leastWindow = calls.freesThreads() ? MOST_MESSAGES : threads;
         this.window = Math.min(MOST_MESSAGES, 2 * leastWindow);
     }
 
@@ -66,12 +76,12 @@ final class OpenBatches {
         if (kind == AttemptKind.SUSPECT) {
             return calls.waiting(kind) == 0 && parts.suspects().isFree() ? 1 : 0;
         }
-        if (kind == AttemptKind.REPEAT && calls.concurrency.most() <= 2 && !calls.isAsync()) {
+        if (kind == AttemptKind.REPEAT && calls.concurrency.most() <= 2 && !calls.freesThreads()) {
             return 1 - calls.unfinished(kind); // so few threads have no reserve for first attempts
         }
         // Stuck calls count too, and batches that were given back but are still in the queue for a thread.
         int ended = Math.max(0, calls.unfinished(kind) - load(kind).batches);
-        int room = window - load(kind).messages - ended;
+        int room = window - load(kind).messages - ended + Math.min(load(kind).overdue, MOST_MESSAGES);
         if (hasSlowCall && calls.concurrency.most() > threads) {
             room = Math.max(room, threads - calls.waiting(kind)); // the pool grows only while batches wait
         }
@@ -87,7 +97,7 @@ final class OpenBatches {
         if (isDown()) {
             return 1;
         }
-        return calls.isAsync() ? PER_ASYNC_KEY : window / threads;
+        return calls.freesThreads() ? PER_ASYNC_KEY : window / threads;
     }
 
     boolean isDown() {
@@ -122,11 +132,15 @@ final class OpenBatches {
     void supervise(long now) {
         stuck.values().forEach(batch -> calls.reportStuck(batch, now));
         hasSlowCall = !stuck.isEmpty();
+        loads.values().forEach(load -> load.overdue = 0);
         long renewal = parts.lease().toNanos() / 3;
         for (MessageBatch batch : open.values()) {
             if (now - batch.claimed >= Math.min(MessageBatch.TURN, renewal)) {
                 batch.stop();
                 hasSlowCall |= batch.isCalling();
+                if (calls.freesThreads()) {
+                    makeRoom(batch, now);
+                }
             }
             calls.limit(batch, now);
         }
@@ -134,6 +148,17 @@ final class OpenBatches {
                 .filter(batch -> !batch.hasEnded() && now - batch.leaseBegan() >= renewal)
                 .collect(Collectors.groupingBy(batch -> batch.claim))
                 .forEach((claim, batches) -> renew(claim, batches, now));
+    }
+
+    private void makeRoom(MessageBatch batch, long now) {
+        Load load = load(batch.attempt());
+        batch.splitOff().ifPresent(rest -> {
+            splitOff.computeIfAbsent(batch.claim, any -> new ArrayList<>()).add(rest);
+            load.messages -= rest.messages.size();
+        });
+        if (batch.hasCalledFor(now, OVERDUE)) {
+            load.overdue++;
+        }
     }
 
     /** If a part of the claim is lost, the rest is still renewed. These batches are stopped, and begin no further call. */
@@ -152,6 +177,8 @@ final class OpenBatches {
      * @param freed gets the batches whose keys may have further messages to deliver
      */
     void settle(Consumer<MessageBatch> freed) {
+        splitOff.forEach(this::store);
+        splitOff.clear();
         stuck.values().removeIf(batch -> !batch.isCalling());
         Map<Long, List<MessageBatch>> byClaim = open.values().stream()
                 .filter(MessageBatch::hasEnded)
@@ -205,7 +232,8 @@ final class OpenBatches {
         window = Math.max(leastWindow, Math.min(MOST_MESSAGES, window + change));
         if (!batch.delivered().isEmpty()) {
             failuresInARow = 0;
-        } else if (batch.error().isPresent() && !isDown()) {
+            lastSuccess = System.nanoTime();
+        } else if (batch.error().isPresent() && !isDown() && System.nanoTime() - lastSuccess >= MessageBatch.TURN) {
             failuresInARow++;
         }
     }

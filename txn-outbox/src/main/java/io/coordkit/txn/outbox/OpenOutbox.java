@@ -9,9 +9,11 @@ import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
+import io.coordkit.outbox.MessageWriter;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.internal.ManagedDestination;
+import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
@@ -80,13 +82,44 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     @Override
     public String send(Connection connection, String destination, @Nullable String key, byte[] message)
             throws SQLException {
+        return write(connection, destination, key, "", message);
+    }
+
+    @Override
+    public String send(String destination, @Nullable String key, byte[] message) {
+        return write(destination, key, "", message);
+    }
+
+    @Override
+    public MessageWriter withHeaders(Map<String, String> headers) {
+        String encoded = MessageHeaders.encode(MessageHeaders.checked(headers));
+        if (!encoded.isEmpty()) {
+            tables.headers().require();
+        }
+        return new MessageWriter() {
+            @Override
+            public String send(Connection connection, String destination, @Nullable String key, byte[] message)
+                    throws SQLException {
+                return write(connection, destination, key, encoded, message);
+            }
+
+            @Override
+            public String send(String destination, @Nullable String key, byte[] message) {
+                return write(destination, key, encoded, message);
+            }
+        };
+    }
+
+    private String write(
+            Connection connection, String destination, @Nullable String key, String headers, byte[] message)
+            throws SQLException {
         MessageLimits.name("destination", destination);
-        MessageLimits.bytes("message", message);
+        MessageLimits.content(message);
         String id = ids.v7().toString();
         MessageKey stored = key == null ? MessageKey.ofKeyless(id) : MessageKey.of(key);
         requireOpen();
         transactions.callers().store(connection, "outbox.send", statements -> {
-            sql.write(statements, id, destination, stored, LogContext.currentTrace(), message);
+            sql.write(statements, id, destination, stored, LogContext.currentTrace(), headers, message);
             return id;
         });
         parts.gate().markAwaited();
@@ -102,16 +135,17 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         return id;
     }
 
-    @Override
-    public String send(String destination, @Nullable String key, byte[] message) {
+    private String write(String destination, @Nullable String key, String headers, byte[] message) {
         try {
             Connection connection = transactions
                     .callers()
                     .current()
                     .orElseThrow(() -> new IllegalStateException("outbox.send needs a transaction, but this thread has"
                             + " none on the data source of the outbox. Pass a connection, or use outbox.inTransaction"
-                            + " or @Transactional"));
-            return send(connection, destination, key, message);
+                            + " or @Transactional with a transaction manager of that data source. With"
+                            + " spring.kafka.producer.transaction-id-prefix, Spring Boot may create only Kafka's manager."
+                            + " Then define one for the data source, and name it in @Transactional"));
+            return write(connection, destination, key, headers, message);
         } catch (SQLException e) {
             SqlFailureKind failure = SqlFailureKind.of(e);
             CoordException.Kind kind = failure == SqlFailureKind.LOST_CONNECTION

@@ -1,11 +1,14 @@
 package io.coordkit.txn.outbox;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +28,32 @@ import org.jspecify.annotations.Nullable;
 abstract class OutboxSql {
     final QualifiedTable messages;
     final QualifiedTable keys;
+    final HeaderColumn headers;
     final String now;
 
     /** The name of the column with the message's bytes. */
     final String body;
 
-    /** The insert of a message, without the word {@code VALUES} and the values. */
-    final String into;
+    private final Insert plain;
+    private final Insert withHeaders;
 
-    final String values;
+    /** The insert of a message, before and after the word {@code VALUES}. */
+    record Insert(String into, String values) {
+        String statement() {
+            return into + "VALUES (" + values + ")";
+        }
+    }
 
     private OutboxSql(OutboxTables tables, String body) {
         this.body = body;
         messages = tables.messages();
         keys = tables.keys();
         now = tables.dialect().nowMillis();
-        into = "INSERT INTO " + messages + " (id, destination, message_key, traceparent, body_size, " + body
-                + ", failures, due_ms, created_ms) ";
-        values = "?, ?, ?, ?, ?, ?, 0, 0, " + now;
+        headers = tables.headers();
+        String into = "INSERT INTO " + messages + " (id, destination, message_key, traceparent, body_size, " + body
+                + ", failures, due_ms, created_ms";
+        plain = new Insert(into + ") ", "?, ?, ?, ?, ?, ?, 0, 0, " + now);
+        withHeaders = new Insert(into + ", " + HeaderColumn.NAME + ") ", plain.values() + ", ?");
     }
 
     static OutboxSql of(OutboxTables tables) {
@@ -54,29 +65,38 @@ abstract class OutboxSql {
     }
 
     /** Writes a message in the caller's transaction. */
-    final void write(Statements sql, String id, String destination, MessageKey key, String trace, byte[] body)
+    final void write(
+            Statements sql,
+            String id,
+            String destination,
+            MessageKey key,
+            String trace,
+            String encodedHeaders,
+            byte[] body)
             throws SQLException {
-        List<@Nullable Object> row =
-                Arrays.asList(id, destination, key.bytes(), trace.isEmpty() ? null : trace, body.length, body);
-        if (key.isKeyless()) {
-            insert(sql, row);
-        } else {
-            lockAndInsert(sql, key.lockNumber(destination), row);
+        List<@Nullable Object> row = new ArrayList<>(
+                Arrays.asList(id, destination, key.bytes(), trace.isEmpty() ? null : trace, body.length, body));
+        Insert insert = plain;
+        if (!encodedHeaders.isEmpty()) {
+            insert = withHeaders;
+            row.add(encodedHeaders.getBytes(US_ASCII));
         }
-    }
-
-    final void insert(Statements sql, List<@Nullable Object> row) throws SQLException {
-        sql.update(into + "VALUES (" + values + ")", row);
+        if (key.isKeyless()) {
+            sql.update(insert.statement(), row);
+        } else {
+            lockAndInsert(sql, key.lockNumber(destination), insert, row);
+        }
     }
 
     /** Inserts a message without a destination, and returns its number. The caller must roll it back. */
     final long insertEmpty(Statements sql) throws SQLException {
         byte[] none = {};
-        return sql.updateReturning("seq", into + "VALUES (" + values + ")", "", "", none, null, 0, none)
+        return sql.updateReturning("seq", plain.statement(), "", "", none, null, 0, none)
                 .orElseThrow();
     }
 
-    abstract void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException;
+    abstract void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row)
+            throws SQLException;
 
     /** Is sent with each statement of a delivery. */
     StatementSetting forDeliveries() {
@@ -119,20 +139,23 @@ abstract class OutboxSql {
                         + " set_config('plan_cache_mode', 'force_generic_plan', true)",
                 "");
 
-        private final String lockAndInsert;
+        private final String lockKey;
 
         PostgreSql(OutboxTables tables) {
             super(tables, "body");
             // WHERE false locks an existing row without a new version of it. So it leaves no dead row, and causes no
             // serialization failure. The count makes the insert wait for the lock.
-            lockAndInsert = "WITH locked AS (INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"
-                    + " ON CONFLICT (key_hash) DO UPDATE SET used_ms = 0 WHERE false RETURNING 1) "
-                    + into + "SELECT " + values + " FROM (SELECT count(*) FROM locked) AS waited";
+            lockKey = "WITH locked AS (INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"
+                    + " ON CONFLICT (key_hash) DO UPDATE SET used_ms = 0 WHERE false RETURNING 1) ";
         }
 
         @Override
-        void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException {
-            sql.update(lockAndInsert, lock, row);
+        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
+            sql.update(
+                    lockKey + insert.into() + "SELECT " + insert.values()
+                            + " FROM (SELECT count(*) FROM locked) AS waited",
+                    lock,
+                    row);
         }
 
         @Override
@@ -168,9 +191,9 @@ abstract class OutboxSql {
         }
 
         @Override
-        void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException {
+        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
             sql.update(lockKey, lock);
-            insert(sql, row);
+            sql.update(insert.statement(), row);
         }
 
         @Override
@@ -197,11 +220,11 @@ abstract class OutboxSql {
         }
 
         @Override
-        void lockAndInsert(Statements sql, long lock, List<@Nullable Object> row) throws SQLException {
+        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
             for (int round = 0; round < MOST_ROUNDS; round++) {
                 if (sql.update("UPDATE " + keys + " SET used_ms = " + now + " WHERE key_hash = ?", lock) == 1
                         || create(sql, lock)) {
-                    insert(sql, row);
+                    sql.update(insert.statement(), row);
                     return;
                 }
             }

@@ -16,18 +16,22 @@ record OutboxTables(
         QualifiedTable keys,
         QualifiedTable skipped,
         QualifiedTable inbox,
+        HeaderColumn headers,
         ServiceClaims.Part claims) {
 
     /** Creates the tables that do not exist, and checks all. For a tool, it only finds them. */
     static OutboxTables ensure(Statements sql, TableCatalog tables) throws SQLException {
         TableState messages = tables.open(sql, "coordkit_outbox", OutboxTables.class);
+        QualifiedTable keys = tables.ensure(sql, "coordkit_outbox_key", OutboxTables.class);
+        TableState skipped = tables.open(sql, "coordkit_outbox_skipped", OutboxTables.class);
         return new OutboxTables(
                 sql.dialect(),
                 sql.dialect().traits(sql).isGalera(),
                 messages.table(),
-                tables.ensure(sql, "coordkit_outbox_key", OutboxTables.class),
-                tables.ensure(sql, "coordkit_outbox_skipped", OutboxTables.class),
+                keys,
+                skipped.table(),
                 tables.ensure(sql, "coordkit_inbox", OutboxTables.class),
+                new HeaderColumn(messages, skipped),
                 new ServiceClaims.Part(
                         "destination",
                         "coordkit.outbox.other-services",

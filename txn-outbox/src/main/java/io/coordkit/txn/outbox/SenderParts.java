@@ -14,6 +14,8 @@ import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Function;
 
 /** What the senders of all destinations share. {@link SqlOutbox.Builder} describes the settings. */
@@ -29,6 +31,7 @@ record SenderParts(
         DeliveryTimeLimits timeLimits,
         Backoff retry,
         Function<Destination, ShareLimit> concurrency,
+        boolean isConcurrencySet,
         ConnectionBudget budget,
         CrashSuspects suspects) {
 
@@ -42,6 +45,11 @@ record SenderParts(
     /** A destination from a URI runs no code of the application. */
     HookRunner hookOf(Destination destination) {
         return destination instanceof DestinationProvider.Remote ? HookRunner.NONE : hook;
+    }
+
+    /** When the stage of an {@link AsyncDestination} is given up. Its client may still deliver, so that is late. */
+    Duration stageLimit() {
+        return new DeliveryTimeLimits(Collections.max(List.of(timeLimits.first(), lease))).longest();
     }
 
     /** Whether deliveries may begin. */

@@ -103,7 +103,7 @@ public final class SqlOutbox {
         /**
          * Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. Each repeat after
          * a timeout gets twice the time, up to eight times this limit. For an {@link AsyncDestination}, this time only
-         * causes a warning.
+         * causes a warning. Its stage fails after eight times this limit or the lease, whichever is longer.
          */
         public Builder callTimeout(Duration limit) {
             callTimeout = OutboxSetting.CALL_TIMEOUT.check(limit);
@@ -125,11 +125,11 @@ public final class SqlOutbox {
         /**
          * Limits how many calls this process makes to each destination at the same time: 1 to 256. From 3 on, first
          * attempts and repeats each leave an eighth to the other kind, and at least one call. With 2, only one
-         * repeat runs.
+         * repeat runs. The call of an {@link AsyncDestination} counts until its stage ends.
          *
          * <p>By default, there are up to 8 calls. A function shares the pool's budget with all other parts. While
          * calls hang outside the database, up to 128 first attempts and 128 repeats run. An {@link AsyncDestination}
-         * gets 3 calls, and the messages that only wait for its acknowledgement do not count.
+         * gets 3 threads by default, and thousands of messages can wait for its acknowledgement.
          *
          * <p>A call hangs if it takes more than 1.25 s, and three times as long as recent deliveries. A function may
          * then be waiting for a locked row. So it gets further threads only while it has more such calls than the
@@ -178,6 +178,7 @@ public final class SqlOutbox {
                     new DeliveryTimeLimits(callTimeout),
                     Backoff.forFailures(retryFirst, retryMax),
                     destination -> chosen.orElseGet(() -> defaultConcurrency(destination, executor)),
+                    chosen.isPresent(),
                     chosen.isEmpty() ? executor.budget() : ConnectionBudget.NONE,
                     new CrashSuspects());
             UserCodeRunner work = new UserCodeRunner(client, framework);

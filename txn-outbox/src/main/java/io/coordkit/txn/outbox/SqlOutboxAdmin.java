@@ -165,19 +165,25 @@ final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source {
     @Override
     public boolean skip(String id, int seenFailures, String who, String why) {
         List<byte[]> note = List.of(note("who", who), note("why", why));
-        String copy = "INSERT INTO " + skipped + " (" + COMMON + ", " + sql.body + ", skipped_ms, who, why) SELECT "
-                + COMMON + ", " + sql.body + ", " + sql.now + ", ?, ? FROM " + sql.byNumber() + " WHERE seq = ?";
+
         boolean isSkipped = change(
                 id,
                 (session, number) -> session.inTransaction(
                         session.dialect().limitSilence(Duration.ofSeconds(10)),
                         () -> makeDue(session, number, seenFailures)
-                                && session.update(copy, note, number) == 1
+                                && copyToSkipped(session, number, note)
                                 && session.update(sql.delete() + " WHERE seq = ?", number) == 1));
         if (isSkipped) {
             log.warn("Message {} was skipped by {}: {}", id, LogText.line(who), LogText.line(why));
         }
         return isSkipped;
+    }
+
+    private boolean copyToSkipped(SqlSession session, long number, List<byte[]> note) throws SQLException {
+        String columns = COMMON + ", " + sql.body + (sql.headers.exists(session) ? ", " + HeaderColumn.NAME : "");
+        String copy = "INSERT INTO " + skipped + " (" + columns + ", skipped_ms, who, why) SELECT " + columns + ", "
+                + sql.now + ", ?, ? FROM " + sql.byNumber() + " WHERE seq = ?";
+        return session.update(copy, note, number) == 1;
     }
 
     /** The new due time differs from the old one, because some drivers count only the rows that have changed. */

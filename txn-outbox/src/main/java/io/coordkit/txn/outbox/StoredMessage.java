@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param claim the number of its last claim; 0 if it has none
  * @param deaths its {@link DeliveryCrashes}, if it is due
  * @param isDue whether it had no valid claim, and did not wait for its next attempt
+ * @param headers as they are stored; empty if there are none, or if the message is not due
  * @param body null if it is not due, or is large and must be read separately
  * @param readMillis the time of the query by the database's clock, which also gave {@code createdMillis}
  */
@@ -26,6 +27,7 @@ record StoredMessage(
         int deaths,
         boolean isDue,
         String traceparent,
+        String headers,
         byte @Nullable [] body,
         long createdMillis,
         long readMillis) {

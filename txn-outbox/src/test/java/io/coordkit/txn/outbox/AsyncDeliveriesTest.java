@@ -8,11 +8,16 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
+import io.coordkit.outbox.internal.AttachedStages;
+import io.coordkit.testkit.Patiently;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A destination acknowledges after its call has returned. */
@@ -39,18 +44,18 @@ class AsyncDeliveriesTest extends Deliveries {
     @Test
     void manyKeys_areInFlightOnFewThreads_upToALimit_andStayStoredUntilAcknowledged() throws Exception {
         Outbox outbox = open(quick(pool));
-        sendBad(outbox, 2_100);
+        sendBad(outbox, 4_200);
         outbox.deliverTo("mail", later);
 
-        call(2_047);
-        take(Duration.ofMillis(300)); // several polls
-        assertThat(calls).hasSize(2_048);
+        call(4_095);
+        take(Duration.ofMillis(3_300)); // until all of them are overdue
+        assertThat(calls).hasSize(4_096);
         assertThat(calls.stream().map(Call::thread).distinct()).hasSizeLessThanOrEqualTo(3);
-        assertThat(stored()).isEqualTo(2_100);
+        assertThat(stored()).isEqualTo(4_200);
 
         end.complete(true);
         await("an empty outbox", () -> stored() == 0);
-        assertThat(calls).hasSize(2_100);
+        assertThat(calls).hasSize(4_200);
     }
 
     @Test
@@ -74,7 +79,7 @@ class AsyncDeliveriesTest extends Deliveries {
         Outbox outbox = open(quick(pool).lease(Duration.ofSeconds(1)).callTimeout(Duration.ofMillis(10)));
         String id = send(outbox, "mail", "k");
         outbox.deliverTo("mail", later);
-        warnings.await(id, "not acknowledged", "restart the process");
+        warnings.await(id, "not acknowledged", "at most for PT8S");
         String due = "SELECT due_ms FROM coordkit_outbox";
         long first = Database.run(pool, due);
         await("renewals for two leases", () -> Database.run(pool, due) > first + 2_000);
@@ -83,6 +88,83 @@ class AsyncDeliveriesTest extends Deliveries {
         call(0).answer().completeExceptionally(new IOException("expired"));
         assertThat(call(1).message().attempt()).isEqualTo(2);
         assertThat(outbox.admin().show(id).orElseThrow().lastError()).isEqualTo("java.io.IOException: expired");
+    }
+
+    @Test
+    void keysWithoutAnAnswer_keepOneMessageEach_delayNoOtherKey_andKeepTheirOrder() throws Exception {
+        Outbox outbox = open(quick(pool));
+        outbox.inTransaction(connection -> IntStream.range(0, 150 * 16)
+                .mapToObj(i -> outbox.send("mail", "bad " + i / 16, new byte[] {(byte) (i % 16)}))
+                .toList());
+        Map<String, List<Integer>> byKey = new ConcurrentHashMap<>();
+        outbox.deliverToAsync("mail", message -> {
+            String key = message.key().orElseThrow();
+            if (key.equals("good")) {
+                return CompletableFuture.completedStage(arrived.add(key));
+            }
+            int number = message.bytes()[0];
+            byKey.computeIfAbsent(key, any -> new CopyOnWriteArrayList<>()).add(number);
+            return number < 2 ? CompletableFuture.completedStage(true) : later.send(message);
+        });
+        call(149);
+        send(outbox, "mail", "good");
+        awaitArrival("good");
+        await("one claim for each key", () -> Database.run(pool, "SELECT COUNT(claim) FROM coordkit_outbox") == 150);
+        assertThat(stored()).isEqualTo(150 * 14);
+        assertThat(calls).hasSize(150);
+
+        end.complete(true);
+        await("an empty outbox", () -> stored() == 0);
+        assertThat(byKey.values()).containsOnly(IntStream.range(0, 16).boxed().toList());
+    }
+
+    @Test
+    void setConcurrency_limitsTheOpenStages_alsoAfterTheCallTimeout() throws Exception {
+        Outbox outbox = open(quick(pool).concurrency(2).callTimeout(Duration.ofMillis(10)));
+        sendBad(outbox, 20);
+        outbox.deliverTo("mail", later);
+        call(1);
+        take(Duration.ofMillis(1_500)); // longer than a turn
+        assertThat(calls).hasSize(2);
+
+        end.complete(true);
+        await("an empty outbox", () -> stored() == 0);
+        assertThat(calls).hasSize(20);
+    }
+
+    @Test
+    void stageThatNeverEnds_isCancelledAndRepeated_withAndWithoutAWaitingThread() throws Exception {
+        List<CompletableFuture<Boolean>> silent = new CopyOnWriteArrayList<>();
+        Map<String, SqlOutbox.Builder> builders =
+                Map.of("free", quick(pool), "limited", quick(pool).concurrency(1));
+        for (var each : builders.entrySet()) {
+            Outbox outbox = open(each.getValue().lease(Duration.ofSeconds(1)).callTimeout(Duration.ofMillis(10)));
+            CompletableFuture<Boolean> first = new CompletableFuture<>();
+            silent.add(first);
+            send(outbox, each.getKey(), "k");
+            outbox.deliverToAsync(
+                    each.getKey(),
+                    message -> message.attempt() == 1
+                            ? first
+                            : CompletableFuture.completedStage(arrived.add(each.getKey())));
+        }
+
+        Patiently.await("an empty outbox", Duration.ofSeconds(40), () -> stored() == 0);
+        assertThat(arrived).containsOnly("free", "limited");
+        assertThat(silent).allMatch(CompletableFuture::isCancelled);
+        warnings.await("No answer within PT8S", "client a time limit");
+    }
+
+    @Test
+    void lambdaThatDropsAnAttachedStage_keepsItsMessage() throws Exception {
+        Outbox outbox = open(quick(pool));
+        send(outbox, "mail", "k");
+        outbox.deliverTo("mail", message -> AttachedStages.attach(later.send(message)));
+        call(0).answer().completeExceptionally(new IOException("no room"));
+
+        assertThat(call(1).message().attempt()).isEqualTo(2);
+        end.complete(true);
+        await("an empty outbox", () -> stored() == 0);
     }
 
     @Test

@@ -1,14 +1,18 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.Coordkit;
-import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.Codec;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.Map;
 import javax.sql.DataSource;
 
 /** The Java of docs/guides/messages.md. */
@@ -34,14 +38,32 @@ abstract class MessagesExample {
         return receipt;
     }
 
-    void acknowledgeLater(Outbox outbox) {
-        AsyncDestination sms = message -> sendSmsAsync(message.read(Codec.text()));
-        outbox.deliverTo("sms", sms);
+    void sendWithHeaders(Outbox outbox, Connection connection, String customer) throws SQLException {
+        outbox.withHeaders(Map.of("type", "OrderShipped", "tenant", "north"))
+                .send(connection, "sms", customer, Codec.text(), "Shipped");
+    }
+
+    Coordkit acknowledgeLater(DataSource dataSource, HttpClient client, URI provider) {
+        Coordkit kit = Coordkit.on(dataSource)
+                .asyncDestination("sms", message -> {
+                    HttpRequest request = HttpRequest.newBuilder(provider)
+                            .timeout(Duration.ofSeconds(20))
+                            .header("Idempotency-Key", message.id())
+                            .POST(HttpRequest.BodyPublishers.ofByteArray(message.bytes()))
+                            .build();
+                    return client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                            .thenAccept(response -> {
+                                if (response.statusCode() / 100 != 2) {
+                                    throw new IllegalStateException(
+                                            "The provider has answered " + response.statusCode());
+                                }
+                            });
+                })
+                .open();
+        return kit;
     }
 
     abstract void sendMail(String text);
-
-    abstract CompletableFuture<Boolean> sendSmsAsync(String text);
 
     abstract void insertOrder(Connection connection, String customer) throws SQLException;
 

@@ -2,16 +2,20 @@ package io.coordkit.txn.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -33,19 +37,30 @@ class MessagesExampleTest extends MessagesExample {
     }
 
     @Test
-    void theCodeForLaterAcknowledgementsWorks() throws Exception {
-        try (Coordkit kit = Coordkit.on(Database.H2.shared()).open()) {
+    void theCodeForLaterAcknowledgements_repeatsAMessageAfterAnErrorStatus() throws Exception {
+        HttpServer provider = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        provider.createContext("/", exchange -> {
+            effects.add(Codec.text().read(exchange.getRequestBody().readAllBytes()));
+            exchange.sendResponseHeaders(effects.size() == 1 ? 503 : 204, -1);
+            exchange.close();
+        });
+        provider.start();
+        URI uri = URI.create("http://127.0.0.1:" + provider.getAddress().getPort());
+        try (HikariDataSource pool = Database.pool(Database.H2.create(), any -> {});
+                Coordkit kit = acknowledgeLater(pool, HttpClient.newHttpClient(), uri)) {
             Outbox outbox = kit.outbox();
-            acknowledgeLater(outbox);
-
-            outbox.inTransaction(connection -> outbox.send("sms", null, Codec.text(), "Shipped"));
-            Patiently.await("the text", Duration.ofMinutes(1), () -> effects.contains("Shipped"));
+            outbox.inTransaction(connection -> {
+                sendWithHeaders(outbox, connection, "ann");
+                return true;
+            });
+            Patiently.await(
+                    "an empty outbox",
+                    Duration.ofMinutes(1),
+                    () -> outbox.admin().backlogs().isEmpty());
+        } finally {
+            provider.stop(0);
         }
-    }
-
-    @Override
-    CompletableFuture<Boolean> sendSmsAsync(String text) {
-        return CompletableFuture.supplyAsync(() -> effects.add(text));
+        assertThat(effects).containsExactly("Shipped", "Shipped");
     }
 
     @Override

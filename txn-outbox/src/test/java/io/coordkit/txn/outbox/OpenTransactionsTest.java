@@ -9,7 +9,9 @@ import io.coordkit.txn.Codec;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** The outbox's background work neither waits for the application's open transactions, nor disturbs them. */
@@ -41,6 +43,35 @@ class OpenTransactionsTest {
                         PATIENCE,
                         () -> Database.run(pool, "SELECT SUM(key_hash) FROM coordkit_outbox_key") == 2);
             }
+        }
+    }
+
+    @Test
+    void secondUserOfANewKey_blocksNoOtherKey_afterTheFirstHasRolledBack() throws Exception {
+        try (HikariDataSource pool = Database.pool(database().create(), any -> {});
+                Outbox outbox = SqlOutbox.builder(pool).open();
+                Connection first = pool.getConnection();
+                Connection second = pool.getConnection();
+                Connection other = pool.getConnection()) {
+            for (Connection each : List.of(first, second, other)) {
+                each.setAutoCommit(false);
+            }
+            outbox.send(first, "mail", "new", new byte[0]);
+            FutureTask<String> waiting = new FutureTask<>(() -> outbox.send(second, "mail", "new", new byte[0]));
+            new Thread(waiting).start();
+            String waits = "SELECT COUNT(*) FROM information_schema.processlist WHERE db = DATABASE()"
+                    + " AND info LIKE 'INSERT%' AND time >= 1";
+            Patiently.await("the wait for the key", PATIENCE, () -> Database.run(pool, waits) == 1);
+            first.rollback();
+            assertThat(waiting).succeedsWithin(PATIENCE);
+
+            other.createStatement().execute("SET innodb_lock_wait_timeout = 1");
+            for (int i = 0; i < 20; i++) {
+                outbox.send(other, "mail", "other " + i, new byte[0]);
+            }
+            other.commit();
+            assertThat(Database.run(pool, "SELECT COUNT(*) FROM coordkit_outbox"))
+                    .isEqualTo(20);
         }
     }
 

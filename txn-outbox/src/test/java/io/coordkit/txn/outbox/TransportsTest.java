@@ -109,6 +109,8 @@ class TransportsTest {
         byte[] content = new byte[Message.MAX_BYTES];
         content[content.length - 1] = 7;
         Message full = Message.of("id/1%", "billing", " k\u00fc+\r\nx: y ", content)
+                .withHeaders(Map.of(
+                        "__TypeId__", " a&b=%+\r\ncoordkit-attempt: 9", "Authorization", "", "x", "\u20ac".repeat(660)))
                 .withAttempt(3)
                 .withTraceparent(trace);
 
@@ -116,6 +118,7 @@ class TransportsTest {
         client.deliver(MESSAGE);
 
         assertThat(received).extracting(TransportsTest::parts).containsExactly(parts(full), parts(MESSAGE));
+        assertThat(received).extracting(Message::headers).containsExactly(full.headers(), Map.of());
     }
 
     private Coordkit fromSettings(DataSource database, URI billing, String secret) {
