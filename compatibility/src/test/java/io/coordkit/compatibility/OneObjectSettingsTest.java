@@ -21,6 +21,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.http.HttpAccess;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URL;
 import java.time.Duration;
@@ -250,21 +251,25 @@ class OneObjectSettingsTest {
                         .serveAsync(
                                 "shop.orders",
                                 message -> CompletableFuture.supplyAsync(() -> arrived.complete(message.destination())))
-                        .listen(new InetSocketAddress("127.0.0.1", 0), HttpAccess.open())
+                        .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), HttpAccess.open())
                         .open();
                 Coordkit kit = Coordkit.on(shop.pool)
-                        .participant(ParticipantType.of("eu.stock", Codec.text()), URL, ACCESS)
-                        .destination("eu.mail", URL, ACCESS)
-                        .set("coordkit.tcc.participants.eu.payments", URL)
-                        .set("coordkit.sagas.participants.eu.payments", URL)
-                        .set("coordkit.two-phase.participants.eu.payments", URL)
-                        .set("coordkit.outbox.destinations.shop", URL)
-                        .set("coordkit.outbox.destinations.shop.orders", "http://127.0.0.1:" + receiver.port())
+                        .participant(ParticipantType.of("eu.stock", Codec.text()), url(receiver), ACCESS)
+                        .destination("eu.mail", url(receiver), ACCESS)
+                        .set("coordkit.tcc.participants.eu.payments", url(receiver))
+                        .set("coordkit.sagas.participants.eu.payments", url(receiver))
+                        .set("coordkit.two-phase.participants.eu.payments", url(receiver))
+                        .set("coordkit.outbox.destinations.shop", url(receiver))
+                        .set("coordkit.outbox.destinations.shop.orders", url(receiver))
                         .open()) {
             Outbox outbox = kit.outbox();
             outbox.inTransaction(connection -> outbox.send("shop.orders", null, new byte[0]));
             assertThat(arrived).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("shop.orders");
         }
+    }
+
+    private static String url(Coordkit kit) {
+        return "http://127.0.0.1:" + kit.port();
     }
 
     @Test

@@ -37,7 +37,11 @@ public final class PurgeRateLimit {
 
     /** Records that this process adds a row. */
     public void rowAdded() {
-        added.increment();
+        rowsAdded(1);
+    }
+
+    public void rowsAdded(int rows) {
+        added.add(rows);
     }
 
     /**

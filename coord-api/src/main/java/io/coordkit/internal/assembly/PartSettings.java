@@ -43,7 +43,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
         serviceName(all);
         all.refuseUnread();
         all.below("participants").refuseNamesOtherThan(ParticipantSetting.TABLE.names());
-        refuseDots(all.below("ids"), "a tag", "type");
+
         refuseDots(all.below("two-phase.databases"), "a database", "jdbc-url");
     }
 
@@ -66,7 +66,9 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
         return !all().below(start).names().isEmpty();
     }
 
+    /** The starter finds tags itself, because Spring can mark the end of a name. */
     Set<String> tags() {
+        refuseDots(all().below("ids"), "a tag", "type");
         return all().below("ids").names();
     }
 

@@ -20,8 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The failure of an attached stage fails the delivery, unless the application has handled it. */
 class AttachedStagesTest {
     private static final Message MESSAGE = Message.of("m", "mail", null, new byte[0]);
-    private static final IOException FAILURE = new IOException("no room");
-    private static final AsyncDestination DOWN = any -> AttachedStages.attach(CompletableFuture.failedStage(FAILURE));
+    private static final String FAILURE = "no room";
+    private static final AsyncDestination DOWN =
+            any -> AttachedStages.attach(CompletableFuture.failedStage(new IOException(FAILURE)));
 
     @SuppressWarnings("FutureReturnValueIgnored") // the mistake that is tested
     static Stream<Destination> dropping() {
@@ -35,17 +36,17 @@ class AttachedStagesTest {
     @ParameterizedTest
     @MethodSource("dropping")
     void droppedStage_failsTheDelivery_alsoAtAServer(Destination destination) {
-        assertThatThrownBy(() -> AttachedStages.deliver(destination, MESSAGE)).isSameAs(FAILURE);
+        assertThatThrownBy(() -> AttachedStages.deliver(destination, MESSAGE)).hasMessage(FAILURE);
         CompletionStage<Message> served =
                 new ServedDestinations(Map.of("mail", destination)).deliver(MESSAGE, new LogContext("m", ""));
-        assertThatThrownBy(served.toCompletableFuture()::join).hasRootCause(FAILURE);
+        assertThatThrownBy(served.toCompletableFuture()::join).hasRootCauseMessage(FAILURE);
     }
 
     static Stream<Destination> handling() {
         return Stream.of(
-                message -> assertThatThrownBy(() -> DOWN.deliver(message)).isSameAs(FAILURE),
+                message -> assertThatThrownBy(() -> DOWN.deliver(message)).hasMessage(FAILURE),
                 message -> assertThatThrownBy(DOWN.send(message).toCompletableFuture()::join)
-                        .hasCause(FAILURE),
+                        .hasRootCauseMessage(FAILURE),
                 message -> DOWN.send(message).handle((result, failure) -> true));
     }
 

@@ -124,7 +124,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         });
         parts.gate().markAwaited();
         if (key != null) {
-            cleanup.keys.rowAdded();
+            cleanup.keys.rowsAdded(sql.rowsPerKey());
         }
         MessageSender sender = senders.get(destination);
         if (sender != null) {

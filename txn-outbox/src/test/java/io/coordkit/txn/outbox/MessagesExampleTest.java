@@ -9,6 +9,7 @@ import io.coordkit.outbox.Message;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,7 +39,7 @@ class MessagesExampleTest extends MessagesExample {
 
     @Test
     void theCodeForLaterAcknowledgements_repeatsAMessageAfterAnErrorStatus() throws Exception {
-        HttpServer provider = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         provider.createContext("/", exchange -> {
             effects.add(Codec.text().read(exchange.getRequestBody().readAllBytes()));
             exchange.sendResponseHeaders(effects.size() == 1 ? 503 : 204, -1);
