@@ -711,6 +711,7 @@
         <module>benchmarks</module>
         <module>examples</module>
         <module>examples/kafka</module>
+        <module>examples/quarkus</module>
         <module>examples/spring</module>
       </modules>
     </profile>

@@ -1,0 +1,5 @@
+/** A box office on Quarkus. */
+@NullMarked
+package examples.quarkus;
+
+import org.jspecify.annotations.NullMarked;
