@@ -61,6 +61,7 @@ class ArchitectureTest {
                         "io.coordkit.txn.saga",
                         "io.coordkit.txn.tcc",
                         "io.coordkit.txn.twophase",
+                        "io.coordkit.jta",
                         "io.coordkit.spring");
     }
 

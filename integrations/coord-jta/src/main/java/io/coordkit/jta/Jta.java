@@ -1,5 +1,7 @@
 package io.coordkit.jta;
 
+import io.coordkit.jdbc.internal.EnlistingPool;
+import io.coordkit.jdbc.internal.FrameworkDataSource;
 import jakarta.transaction.TransactionManager;
 import java.util.Objects;
 import javax.sql.DataSource;
@@ -26,6 +28,8 @@ public final class Jta {
      *     transactions fail with a {@link io.coordkit.ConfigurationException} before they write
      */
     public static DataSource dataSource(DataSource pool, TransactionManager manager) {
-        return new JtaDataSource(Objects.requireNonNull(pool, "pool"), Objects.requireNonNull(manager, "manager"));
+        Objects.requireNonNull(pool, "pool");
+        Objects.requireNonNull(manager, "manager");
+        return new FrameworkDataSource(pool, new JtaFramework(manager, new EnlistingPool(pool)));
     }
 }

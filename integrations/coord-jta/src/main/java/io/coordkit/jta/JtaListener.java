@@ -1,5 +1,6 @@
 package io.coordkit.jta;
 
+import io.coordkit.jdbc.internal.EnlistingPool;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;

@@ -34,7 +34,7 @@ record Cell(Shop shop, Place place, String id) {
     }
 
     boolean hasSpring() {
-        return shop.stack != Stack.PLAIN;
+        return shop.stack.hasSpring();
     }
 
     /** Sets the code of the call: one effect, and then the rest. */

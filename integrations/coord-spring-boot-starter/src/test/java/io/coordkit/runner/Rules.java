@@ -39,7 +39,9 @@ final class Rules {
         AtomicInteger runs = new AtomicInteger();
         cell.assertCommits(1, connection -> {
             runs.incrementAndGet();
-            if (cell.hasSpring()) {
+            if (cell.shop().stack.hasJta()) {
+                assertThat(JtaApplication.REGISTRY.getTransactionKey()).isNotNull();
+            } else if (cell.hasSpring()) {
                 cell.shop().template(PROPAGATION_MANDATORY).executeWithoutResult(status -> {});
             }
         });
@@ -86,6 +88,10 @@ final class Rules {
                                             fail();
                                         }
                                     }));
+        } else if (shop.stack.hasJta()) {
+            cell.assertCommits(2, connection -> JtaApplication.listen(() -> shop.change(connection, cell.id()), after));
+            cell.another().assertFails("no paper", connection -> JtaApplication.listen(Rules::fail, () -> {}));
+            cell.another().assertCommits(1, connection -> JtaApplication.listen(() -> {}, Rules::fail));
         } else {
             shop.kit.outbox().deliverTo("after-" + cell.id(), message -> after.run());
             cell.assertCommits(
@@ -111,7 +117,7 @@ final class Rules {
         assertThat(isCaught).isTrue();
         cell.assertEffects(failure == null ? 2 : 0);
         assertThat(runs).hasValue(failure == null ? 2 : 1);
-        if (shop.stack != Stack.JPA_PREPARED) {
+        if (!shop.stack.hasOwnConnection()) {
             assertThat(failure).isNull();
         }
     }
@@ -146,6 +152,9 @@ final class Rules {
                 "rollback-only",
                 connection -> assertThatThrownBy(
                         () -> cell.shop().kit.inbox("inner").once(connection, cell.id(), same -> fail())));
+        if (cell.shop().stack.hasJta()) {
+            cell.another().assertFails("rollback-only", connection -> JtaApplication.REGISTRY.setRollbackOnly());
+        }
         if (cell.hasSpring()) {
             cell.another()
                     .assertFails(
@@ -175,6 +184,16 @@ final class Rules {
         });
         assertThat(invoices.queryForList("SELECT id FROM invoice WHERE id = ?", cell.id()))
                 .isEmpty();
+        if (shop.stack.hasJta() && cell.place() != Place.ONCE) { // once joins
+            Cell outer = cell.another();
+            JtaApplication.inTransaction(() -> {
+                shop.entities().find(Account.class, outer.id()).effects++;
+                cell.another().assertCommits(1, connection -> {});
+                shop.entities().flush();
+                JtaApplication.REGISTRY.setRollbackOnly();
+            });
+            outer.assertEffects(0);
+        }
         other.setReadOnly(true);
         cell.another()
                 .assertCommits(1, connection -> other.executeWithoutResult(status -> invoices.execute("SELECT 1")));
@@ -183,9 +202,15 @@ final class Rules {
     static void commitsAndEscapes(Cell cell) {
         Shop shop = cell.shop();
         cell.assertFails("commit is not allowed", Connection::commit);
+        if (shop.stack.hasJta()) {
+            cell.another()
+                    .assertFails("do not commit", connection -> assertThatThrownBy(JtaApplication.MANAGER::commit));
+        }
         cell.another().assertFails("refuses the statement", connection -> {
             if (shop.stack == Stack.JPA_PREPARED) {
                 new JdbcTemplate(shop.pool).execute("COMMIT");
+            } else if (shop.stack.hasJta()) {
+                connection.prepareStatement("COMMIT").execute();
             } else {
                 shop.execute(connection, "COMMIT");
             }
@@ -226,6 +251,8 @@ final class Rules {
             Runnable change = () -> shop.change(connection, cell.id());
             if (cell.hasSpring()) {
                 shop.context().publishEvent(new Shop.Sold(change, () -> {}));
+            } else if (shop.stack.hasJta()) {
+                JtaApplication.listen(change, () -> {});
             } else {
                 change.run();
             }

@@ -49,10 +49,17 @@ class RunnerContractTest {
         return Stream.of(Server.values()).flatMap(server -> stacks(server).flatMap(stack -> tests(stack, server)));
     }
 
-    /** Spring Boot 3 repeats the matrix, so the databases divide the stacks between them, except at full size. */
+    /**
+     * Spring Boot 3 repeats the matrix, so the databases divide the stacks between them. JTA runs on one database with
+     * each version of Hibernate. At full size, everything runs.
+     */
     private static Stream<Stack> stacks(Server server) {
-        int step = SpringBootVersion.getVersion().startsWith("3.") ? Server.values().length : 1;
-        return TestSize.everyNth(step, server, List.of(Stack.values())).stream();
+        boolean isBoot3 = SpringBootVersion.getVersion().startsWith("3.");
+        Stream<Stack> others =
+                TestSize.everyNth(isBoot3 ? Server.values().length : 1, server, List.of(Stack.values())).stream()
+                        .filter(stack -> TestSize.isFull() || !stack.hasJta());
+        boolean addsJta = !TestSize.isFull() && isBoot3 == (server == Server.MARIADB);
+        return addsJta ? Stream.concat(others, Stream.of(Stack.JTA)) : others;
     }
 
     /** The rules share two applications, because two rules close theirs. */

@@ -2,6 +2,7 @@ package io.coordkit.runner;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.jta.Jta;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Saga;
@@ -65,10 +66,14 @@ final class Shop implements AutoCloseable {
     /** The beans and the pool are closed only when no transaction holds these accounts. */
     final List<String> heldAtClose = new CopyOnWriteArrayList<>();
 
+    /** The data source that Coordkit gets. */
+    final DataSource source;
+
     final Coordkit kit;
     final GuardedParticipant stock;
     final GuardedSagaParticipant payments;
     private final @Nullable AnnotationConfigApplicationContext context;
+    private final @Nullable JtaApplication jta;
 
     /** An event that brings the code of its listeners. */
     record Sold(Runnable beforeCommit, Runnable afterCommit) {}
@@ -98,6 +103,8 @@ final class Shop implements AutoCloseable {
         pool.setJdbcUrl(url + options);
         pool.setMaximumPoolSize(20);
         pool.setMinimumIdle(1);
+        jta = stack.hasJta() ? new JtaApplication(url + options, stack == Stack.JTA_XA) : null;
+        source = jta == null ? pool : Jta.dataSource(jta.pool, JtaApplication.MANAGER);
         BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
         Map<String, String> settings = new HashMap<>(Map.of(
                 "coordkit.tcc.log",
@@ -113,12 +120,12 @@ final class Shop implements AutoCloseable {
                 "coordkit.sagas.max-attempts",
                 "1"));
         settings.putAll(changed);
-        if (stack == Stack.PLAIN) {
+        if (!stack.hasSpring()) {
             context = null;
             stock = openStock();
             payments = openPayments();
             kit = Coordkit.open(CoordkitConfig.fromMap(settings)
-                    .withClients(Map.of("database", pool, "willing", willing, "stock", stock)));
+                    .withClients(Map.of("database", source, "willing", willing, "stock", stock)));
         } else {
             context = SmallApplication.with(
                     Listeners.class,
@@ -151,13 +158,13 @@ final class Shop implements AutoCloseable {
                 },
                 (step, id, none) -> {},
                 (step, id, none) -> {});
-        return GuardedParticipant.on(pool, ParticipantType.of("stock", Codec.text()), steps)
+        return GuardedParticipant.on(source, ParticipantType.of("stock", Codec.text()), steps)
                 .asksNobody()
                 .open();
     }
 
     private GuardedSagaParticipant openPayments() {
-        return GuardedSagaParticipant.irreversible(pool, ParticipantType.of("payments", Codec.text()), (step, id) -> {
+        return GuardedSagaParticipant.irreversible(source, ParticipantType.of("payments", Codec.text()), (step, id) -> {
                     runScript(id, step.connection());
                     return null;
                 })
@@ -179,6 +186,9 @@ final class Shop implements AutoCloseable {
     }
 
     EntityManager entities() {
+        if (jta != null) {
+            return jta.sessions.getCurrentSession();
+        }
         return SharedEntityManagerCreator.createSharedEntityManager(context().getBean(EntityManagerFactory.class));
     }
 
@@ -250,5 +260,8 @@ final class Shop implements AutoCloseable {
         kit.close();
         awaitHeld();
         pool.close();
+        if (jta != null) {
+            jta.close();
+        }
     }
 }

@@ -15,10 +15,26 @@ enum Stack {
     JDBC,
     JPA,
     /** The application prepares each session, so the manager borrows the connection itself. */
-    JPA_PREPARED;
+    JPA_PREPARED,
+    /** Without Spring; see {@link JtaApplication}. */
+    JTA,
+    JTA_XA;
+
+    boolean hasJta() {
+        return this == JTA || this == JTA_XA;
+    }
+
+    boolean hasSpring() {
+        return this != PLAIN && !hasJta();
+    }
+
+    /** Whether Hibernate's statements bypass Coordkit. */
+    boolean hasOwnConnection() {
+        return this == JPA_PREPARED || hasJta();
+    }
 
     boolean hasJpa() {
-        return this == JPA || this == JPA_PREPARED;
+        return this == JPA || hasOwnConnection();
     }
 
     /** Registers the primary transaction manager. */

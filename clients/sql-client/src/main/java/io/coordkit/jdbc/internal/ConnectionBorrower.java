@@ -93,6 +93,16 @@ final class ConnectionBorrower {
         return framework().map(ApplicationFramework::pause).orElse(() -> {});
     }
 
+    /** Returns connections during a {@link #pause}. Agroal would otherwise forget that of the caller's transaction. */
+    void apart(Runnable release) {
+        Runnable resume = pause();
+        try {
+            release.run();
+        } finally {
+            resume.run();
+        }
+    }
+
     /** Whether a thread may have a JTA transaction that Coordkit cannot suspend. */
     boolean hasUnseenJta() {
         return framework().isEmpty() && knownPool().filter(KnownPool::joinsJta).isPresent();

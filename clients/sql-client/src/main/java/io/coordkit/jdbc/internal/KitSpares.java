@@ -28,8 +28,7 @@ public final class KitSpares implements PoolReserve {
             LoggerFactory.getLogger(KitSpares.class).debug("The kit starts without spare connections", e);
         }
         return () -> {
-            var unused = kept.thenAccept(
-                    shares -> shares.forEach(share -> share.release().run()));
+            var unused = kept.thenAccept(shares -> shares.forEach(share -> client.apart(share.release())));
         };
     }
 

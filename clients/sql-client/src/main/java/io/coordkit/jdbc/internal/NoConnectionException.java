@@ -7,7 +7,7 @@ import java.sql.SQLException;
 public final class NoConnectionException extends SQLException {
     private static final long serialVersionUID = 1L;
 
-    public NoConnectionException(Exception failure) {
+    NoConnectionException(Exception failure) {
         super(
                 SqlFailureKind.reason(failure),
                 SqlFailureKind.cause(failure).map(SQLException::getSQLState).orElse(null),

@@ -274,12 +274,7 @@ public final class SqlExecutor {
     public void release() {
         Reserved mine = reserved.getAndSet(null);
         if (mine != null) {
-            Runnable resume = connections.pause();
-            try {
-                mine.release().run();
-            } finally {
-                resume.run();
-            }
+            connections.apart(mine.release());
         }
     }
 }

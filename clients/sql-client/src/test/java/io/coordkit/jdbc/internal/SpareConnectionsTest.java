@@ -4,6 +4,8 @@ import static io.coordkit.jdbc.internal.TestDatabase.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.agroal.api.AgroalDataSource;
+import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import io.coordkit.testkit.Patiently;
 import java.sql.Connection;
@@ -62,6 +64,14 @@ class SpareConnectionsTest {
             opened.add(tomcat::close);
             return tomcat;
         }
+        if (product.startsWith("Agroal")) {
+            return closeLater(AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
+                    .metricsEnabled(product.endsWith("metrics"))
+                    .connectionPoolConfiguration(pool -> pool.maxSize(size)
+                            .acquisitionTimeout(Duration.ofSeconds(30))
+                            .leakTimeout(Duration.ofSeconds(40))
+                            .connectionFactoryConfiguration(factory -> factory.jdbcUrl(database.url())))));
+        }
         BasicDataSource dbcp = closeLater(new BasicDataSource());
         dbcp.setUrl(database.url());
         dbcp.setMaxTotal(size);
@@ -84,7 +94,7 @@ class SpareConnectionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HikariCP", "Tomcat", "DBCP"})
+    @ValueSource(strings = {"HikariCP", "Tomcat", "DBCP", "Agroal", "Agroal with metrics"})
     void exhaustedPool_stillServesEveryCall(String product) throws Exception {
         TestDatabase database = TestDatabase.of(Kind.H2);
         DataSource pool = pool(product, database, 8);
@@ -117,6 +127,33 @@ class SpareConnectionsTest {
         burst.set(true);
 
         assertWritesArrive(executor, 1);
+    }
+
+    @Test
+    void agroal_getsTheSameBudgetAsHikari_andShowsItsLoad() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.H2);
+        DataSource pool = pool("Agroal with metrics", database, 10);
+        SqlExecutor agroal = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor hikari = reserved(pool("HikariCP", database, 10), SqlExecutor.Use.STATEMENTS);
+
+        assertThat(agroal.budget().limits()).isEqualTo(hikari.budget().limits());
+        assertThat(agroal.longestHold()).hasSeconds(20);
+        assertThat(agroal.isPoolExhausted()).isFalse();
+        hold(pool, 9);
+        assertThat(agroal.isPoolExhausted()).isTrue();
+    }
+
+    @Test
+    void abortOnAgroal_endsTheConnection_andFreesItsPlace() throws SQLException {
+        DataSource pool = pool("Agroal", TestDatabase.of(Kind.POSTGRESQL), 1);
+        ConnectionLoan loan = ConnectionLoan.from(pool);
+        Connection ofDriver = loan.connection().unwrap(Connection.class);
+
+        loan.abort();
+
+        assertThat(ofDriver.isClosed()).isTrue();
+        loan.discard();
+        assertThat(closeLater(pool.getConnection()).isValid(20)).isTrue();
     }
 
     @Test
@@ -217,7 +254,9 @@ class SpareConnectionsTest {
         "HikariCP, MARIADB, true",
         "HikariCP, POSTGRESQL, false",
         "Tomcat, MARIADB, false",
-        "DBCP, MARIADB, false"
+        "DBCP, MARIADB, false",
+        "Agroal, MARIADB, true",
+        "Agroal, POSTGRESQL, false"
     })
     void keptConnectionThatDiedOverNight_isLentToNobody(String product, Kind kind, boolean released) throws Exception {
         TestDatabase database = TestDatabase.of(kind);

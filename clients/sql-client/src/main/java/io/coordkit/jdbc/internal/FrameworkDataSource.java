@@ -1,7 +1,6 @@
-package io.coordkit.jta;
+package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.ApplicationFramework;
-import jakarta.transaction.TransactionManager;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,14 +8,14 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 
-/** The application's pool, which brings its manager to every part that is opened on it. Thread-safe. */
-final class JtaDataSource implements DataSource, ApplicationFramework.Source {
+/** The application's pool, which brings its framework to every part that is opened on it. Thread-safe. */
+public final class FrameworkDataSource implements DataSource, ApplicationFramework.Source {
     private final DataSource pool;
-    private final JtaFramework framework;
+    private final ApplicationFramework framework;
 
-    JtaDataSource(DataSource pool, TransactionManager manager) {
+    public FrameworkDataSource(DataSource pool, ApplicationFramework framework) {
         this.pool = pool;
-        this.framework = new JtaFramework(manager, new EnlistingPool(pool));
+        this.framework = framework;
     }
 
     @Override

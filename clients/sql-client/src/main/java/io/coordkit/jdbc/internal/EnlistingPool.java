@@ -1,9 +1,8 @@
-package io.coordkit.jta;
+package io.coordkit.jdbc.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.NoConnectionException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -11,18 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Borrows the connection of this thread's JTA transaction, and refuses a pool that has no such thing. Thread-safe. */
-final class EnlistingPool {
-    private static final Logger log = LoggerFactory.getLogger(Jta.class);
+public final class EnlistingPool {
+    private static final Logger log = LoggerFactory.getLogger(EnlistingPool.class);
 
     private final DataSource pool;
     private volatile boolean isChecked;
 
-    EnlistingPool(DataSource pool) {
+    public EnlistingPool(DataSource pool) {
         this.pool = pool;
     }
 
     /** The caller closes the connection, which does not end its transaction. */
-    Connection borrow() throws SQLException {
+    public Connection borrow() throws SQLException {
         Connection connection = fromPool();
         try {
             if (!isChecked) {
@@ -70,7 +69,7 @@ final class EnlistingPool {
                         + " the transactions of this manager");
     }
 
-    static void close(Connection connection) {
+    public static void close(Connection connection) {
         try {
             connection.close();
         } catch (SQLException | RuntimeException e) { // pools throw both
