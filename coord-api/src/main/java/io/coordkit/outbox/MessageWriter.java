@@ -37,7 +37,7 @@ public interface MessageWriter {
 
     /**
      * As {@link #send(Connection, String, String, byte[])}, in this thread's current transaction. That is the
-     * transaction of {@link Outbox#inTransaction}, or Spring's transaction on the data source of the outbox.
+     * transaction of {@link Outbox#inTransaction}, or that of Spring or JTA on the data source of the outbox.
      *
      * @throws IllegalStateException if there is no such transaction
      * @throws io.coordkit.txn.TxnException if the database fails. Roll the transaction back

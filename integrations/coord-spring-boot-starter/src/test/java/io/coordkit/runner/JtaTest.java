@@ -16,6 +16,7 @@ import io.coordkit.Coordkit;
 import io.coordkit.jta.Jta;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
+import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.Codec;
@@ -96,7 +97,7 @@ class JtaTest {
             update(shop.source, id);
             try (Coordkit kit = Coordkit.on(shop.source).open()) {
                 kit.outbox().inTransaction(connection -> kit.outbox().send(id, null, EMPTY));
-                // LOCKS
+                kit.locks().mutex(id).acquire(Shop.PATIENCE).close();
             }
             assertThat(shop.entities().find(Account.class, id).effects).isOne();
             MANAGER.setRollbackOnly();
@@ -104,6 +105,25 @@ class JtaTest {
 
         assertThat(Place.IN_TRANSACTION.hasRow(shop, id)).isTrue();
         assertThat(effects(id)).isZero();
+    }
+
+    @Test
+    void onlyOwnStatements_keepASpareConnection() throws SQLException {
+        try (AgroalDataSource pool = JtaApplication.pool(url, false);
+                Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER)).open()) {
+            Sagas sagas = kit.sagas();
+            List<Connection> held = new ArrayList<>();
+            while (held.size() < 19) {
+                held.add(pool.getConnection());
+            }
+
+            inTransaction(() -> assertThat(sagas.find("none")).isEmpty());
+
+            assertThat(pool.getMetrics().activeCount()).isEqualTo(20);
+            for (Connection each : held) {
+                each.close();
+            }
+        }
     }
 
     @Test
