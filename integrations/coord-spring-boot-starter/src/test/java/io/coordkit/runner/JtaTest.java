@@ -20,6 +20,7 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
 import jakarta.persistence.OptimisticLockException;
@@ -32,9 +33,12 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JtaTest {
     private static final byte[] EMPTY = {};
+    private static final ParticipantType<String, Void> IDLE = ParticipantType.of("idle", Codec.text());
+    private static final TccSteps<String, Void> NO_STEPS =
+            TccSteps.of((step, id) -> null, (step, id, none) -> {}, (step, id, none) -> {});
 
     private String url;
     private Shop shop;
@@ -124,6 +131,45 @@ class JtaTest {
                 each.close();
             }
         }
+    }
+
+    @Test
+    void blockedOwnWrites_endAtTheLimit_andTheCallersTransactionContinues() throws SQLException {
+        String mine = shop.account();
+        String locked = shop.account();
+        Set<Thread> writers = ConcurrentHashMap.newKeySet();
+        Duration limit = Duration.ofSeconds(2);
+        try (AgroalDataSource pool = JtaApplication.pool(url, false);
+                Connection forgotten = shop.lock(locked)) {
+            try (Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER))
+                    .participant(IDLE, NO_STEPS)
+                    .set("coordkit.tcc.log-timeout", "2s")
+                    .open()) {
+                inTransaction(() -> {
+                    update(pool, mine);
+                    long began = System.nanoTime();
+                    var outcome = kit.tcc()
+                            .begin(locked)
+                            .timeout(limit)
+                            .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> {
+                                writers.add(Thread.currentThread());
+                                update(pool, locked);
+                            });
+                    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(limit.multipliedBy(10));
+                    assertThat(outcome).isNotInstanceOf(Outcome.Committed.class);
+                    update(pool, mine);
+                });
+                forgotten.rollback();
+            }
+            Patiently.await(
+                    "all connections are back",
+                    Shop.PATIENCE,
+                    () -> pool.getMetrics().activeCount() == 0);
+        }
+
+        assertThat(writers).containsExactly(Thread.currentThread());
+        assertThat(effects(mine)).isEqualTo(2);
+        new Cell(shop, Place.OWN_WRITES, locked).assertEffects(0);
     }
 
     @Test
@@ -312,10 +358,8 @@ class JtaTest {
         Logger log = (Logger) LoggerFactory.getLogger("io.coordkit.jdbc");
         logged.start();
         log.addAppender(logged);
-        ParticipantType<String, Void> idle = ParticipantType.of("idle", Codec.text());
-        TccSteps<String, Void> steps = TccSteps.of((step, id) -> null, (step, id, none) -> {}, (step, id, none) -> {});
         try (AgroalDataSource pool = JtaApplication.pool(url, false);
-                Coordkit kit = Coordkit.on(pool).participant(idle, steps).open()) {
+                Coordkit kit = Coordkit.on(pool).participant(IDLE, NO_STEPS).open()) {
             Outbox outbox = kit.outbox();
             inTransaction(() -> {
                 update(pool, mine);
@@ -326,7 +370,7 @@ class JtaTest {
                 kit.tcc()
                         .begin(written)
                         .run(
-                                tx -> tx.enlist(idle, ""),
+                                tx -> tx.enlist(IDLE, ""),
                                 (connection, branch) ->
                                         connection.createStatement().execute(Shop.update(written)))
                         .orElseThrow();

@@ -144,7 +144,8 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
                             + " none on the data source of the outbox. Pass a connection, or use outbox.inTransaction"
                             + " or @Transactional with a transaction manager of that data source. With"
                             + " spring.kafka.producer.transaction-id-prefix, Spring Boot may create only Kafka's manager."
-                            + " Then define one for the data source, and name it in @Transactional"));
+                            + " Then define one for the data source, and name it in @Transactional. With JTA, give"
+                            + " Coordkit Jta.dataSource(pool, transactionManager)"));
             return write(connection, destination, key, headers, message);
         } catch (SQLException e) {
             SqlFailureKind failure = SqlFailureKind.of(e);
