@@ -2,6 +2,7 @@ package io.coordkit.txn.grpc;
 
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
+import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.ServedDestinations;
 import io.coordkit.txn.grpc.v1.Delivery;
 import io.coordkit.txn.grpc.v1.DeliveryAck;
@@ -30,7 +31,7 @@ final class DestinationService extends MessageDestinationGrpc.MessageDestination
                             request.getDestination(),
                             key,
                             request.getContent().toByteArray())
-                    .withHeaders(request.getHeadersMap())
+                    .withHeaders(MessageHeaders.decode(OptionalHeaders.received(OptionalHeaders.OF_MESSAGE)))
                     .withAttempt(request.getAttempt())
                     .withTraceparent(TraceHeaders.ofClient());
         } catch (IllegalArgumentException e) {

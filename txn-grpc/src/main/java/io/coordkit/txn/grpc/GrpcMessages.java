@@ -3,6 +3,7 @@ package io.coordkit.txn.grpc;
 import com.google.protobuf.ByteString;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
+import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.txn.grpc.v1.Delivery;
@@ -52,7 +53,6 @@ public final class GrpcMessages {
                 .setId(message.id())
                 .setKey(message.key().orElse(""))
                 .setContent(ByteString.copyFrom(message.bytes()))
-                .putAllHeaders(message.headers())
                 .setAttempt(message.attempt())
                 .build();
         return link.call(
@@ -61,7 +61,8 @@ public final class GrpcMessages {
                 RemoteDestination.trace(message),
                 ack -> ack.getId().equals(message.id()),
                 ack -> ack,
-                failure -> Optional.empty());
+                failure -> Optional.empty(),
+                OptionalHeaders.sending(OptionalHeaders.OF_MESSAGE, MessageHeaders.encode(message.headers())));
     }
 
     /**
@@ -73,6 +74,7 @@ public final class GrpcMessages {
      */
     public static BindableService service(Map<String, ? extends Destination> destinations, Access access) {
         GeneratedCode.load();
-        return SecretHeader.before(TraceHeaders.before(new DestinationService(destinations)), access);
+        return SecretHeader.before(
+                TraceHeaders.before(OptionalHeaders.before(new DestinationService(destinations))), access);
     }
 }

@@ -22,6 +22,7 @@ final class OptionalHeaders implements ServerInterceptor {
 
     static final Metadata.Key<String> PARTICIPANT = key("coordkit-participant");
     static final Metadata.Key<String> PAYLOAD_HASH = key("coordkit-payload-hash");
+    static final Metadata.Key<String> OF_MESSAGE = key("coordkit-headers");
 
     private static final Context.Key<Metadata> RECEIVED = Context.keyWithDefault("coordkit-headers", new Metadata());
 
