@@ -141,8 +141,14 @@ public interface ApplicationFramework {
         /** Whether Coordkit has opened the transaction's pool from a URL. */
         boolean isByUrl();
 
-        /** Whether this data source leads to the transaction's database too. The first call borrows a connection. */
+        /** Prevents the commit, also if the application's code catches this refusal. */
+        void refuse(RuntimeException refusal);
+
+        /** Whether this data source now leads to the transaction's database too. Borrows a connection. */
         boolean sharesDatabaseWith(DataSource other) throws SQLException;
+
+        /** Borrows a connection that runs a check before each statement that would write to the transaction's database. */
+        Connection borrowFrom(DataSource other, Runnable beforeWrite) throws SQLException;
     }
 
     /** The suspended transactions and sessions of a thread. */

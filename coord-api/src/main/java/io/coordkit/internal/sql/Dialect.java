@@ -216,8 +216,12 @@ public interface Dialect {
     /** Whether a deadlock or a statement such as DDL can end a transaction, so that the next statement begins another. */
     boolean endsTransactionsImplicitly();
 
-    /** Remembers the open transaction, and returns a call that tells whether the same transaction is still open. */
-    Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException;
+    /**
+     * Remembers the open transaction, and returns a call that tells whether the same transaction is still open.
+     *
+     * @param name an identifier that no other running watch of this transaction has
+     */
+    Statements.Call<Boolean> watchTransaction(Statements sql, String name) throws SQLException;
 
     /** Throws the reason if the database would roll back the open transaction at its commit. */
     void requireCommittable(Statements sql) throws SQLException;

@@ -285,7 +285,7 @@ enum H2Dialect implements Dialect {
      * help, because H2 reports no error for an unknown one.
      */
     @Override
-    public Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException {
+    public Statements.Call<Boolean> watchTransaction(Statements sql, String name) throws SQLException {
         Statements.Call<Optional<String>> id =
                 () -> sql.one(row -> Optional.ofNullable(row.getString(1)), "SELECT TRANSACTION_ID()");
         Optional<String> watched = id.run();

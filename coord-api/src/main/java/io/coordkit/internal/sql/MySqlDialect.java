@@ -462,11 +462,11 @@ enum MySqlDialect implements Dialect {
 
     /** Sets a savepoint, which disappears when the transaction ends. */
     @Override
-    public Statements.Call<Boolean> watchTransaction(Statements sql) throws SQLException {
-        sql.execute("SAVEPOINT coordkit_watch");
+    public Statements.Call<Boolean> watchTransaction(Statements sql, String name) throws SQLException {
+        sql.execute("SAVEPOINT " + name);
         return () -> {
             try {
-                sql.execute("RELEASE SAVEPOINT coordkit_watch");
+                sql.execute("RELEASE SAVEPOINT " + name);
                 return true;
             } catch (SQLException e) {
                 if (e.getErrorCode() == NO_SUCH_SAVEPOINT) {

@@ -355,7 +355,7 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public Statements.Call<Boolean> watchTransaction(Statements sql) {
+    public Statements.Call<Boolean> watchTransaction(Statements sql, String name) {
         return () -> true;
     }
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The row of one id, in the transaction of one call of {@link Inbox#once}. Not thread-safe.
  *
  * <p>The counter {@code seen} also carries the row's {@link LocalTransaction.Mark}. If the transaction could end unseen,
- * the row is inserted with its mark. So the check after the work is the only further statement.
+ * the row is inserted with its mark. So the check after the work is the only further statement in the caller's
+ * transaction.
  */
 final class InboxRow {
     /** Is added to the counter as the mark. No id has that many calls. */
@@ -93,6 +94,9 @@ final class InboxRow {
             local.requireWhole();
             if (isMarked) {
                 local.remove(this::mark);
+            }
+            if (isNewTransaction) {
+                local.watchUnseenStatements(); // of the listeners before the commit
             }
             return result;
         } catch (Exception | Error e) { // Kotlin and Lombok also throw undeclared exceptions

@@ -4,11 +4,9 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.sql.DataSource;
 
 /**
  * Tells whether a connection of the application leads to the database of one {@link SqlClient}. With a routing data
@@ -18,7 +16,6 @@ import javax.sql.DataSource;
 public final class SameDatabase {
     private final SqlExecutor executor;
     private final Set<String> urls = ConcurrentHashMap.newKeySet();
-    private final Map<DataSource, Boolean> sources = new ConcurrentHashMap<>();
 
     SameDatabase(SqlExecutor executor) {
         this.executor = executor;
@@ -47,16 +44,14 @@ public final class SameDatabase {
         return isSame;
     }
 
-    /** Whether the connections of this data source begin in the same database as those of the client. */
-    public boolean isDatabaseOf(DataSource source) throws SQLException {
-        Boolean isSame = sources.get(source);
-        if (isSame == null) {
-            try (Connection other = source.getConnection()) {
-                isSame = isReachedBy(other)
-                        && executor.once(own -> Objects.equals(own.connection().getCatalog(), other.getCatalog()));
-            }
-            sources.put(source, isSame);
-        }
-        return isSame;
+    /** Whether a connection of another data source is in the same database as one of the client. */
+    public static boolean isSharedBy(Statements own, Connection other) throws SQLException {
+        Dialect dialect = own.dialect();
+        return Dialect.fits(dialect, other)
+                && Objects.equals(own.connection().getCatalog(), other.getCatalog())
+                && (Objects.equals(
+                                own.connection().getMetaData().getURL(),
+                                other.getMetaData().getURL())
+                        || dialect.identity(own).equals(dialect.identity(new Statements(other, dialect))));
     }
 }

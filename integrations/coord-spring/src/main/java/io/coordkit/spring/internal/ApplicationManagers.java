@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -15,7 +16,6 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.SpringProperties;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /** Finds the application's transaction manager for a data source. Needs {@code spring-jdbc}. Thread-safe. */
@@ -78,7 +78,16 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
         return work.hasAllBeans() ? of(source).isPresent() : isBean(source);
     }
 
+    /** The {@code DataSource} beans of all applications. */
+    static Stream<DataSource> sourcesOfAllApplications() {
+        return RUNNING.stream().flatMap(application -> application.sources().stream());
+    }
+
     private boolean isBean(DataSource source) {
+        return sources().stream().anyMatch(other -> DataSourceKeys.haveSamePool(source, other));
+    }
+
+    private List<DataSource> sources() {
         List<DataSource> known = sources;
         if (known == null) {
             boolean isComplete = work.hasAllBeans();
@@ -90,7 +99,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
                 sources = known;
             }
         }
-        return known.stream().anyMatch(other -> DataSourceKeys.haveSamePool(source, other));
+        return known;
     }
 
     private Optional<ManagedTransactions> of(DataSource source) {
@@ -105,10 +114,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     public ManagedTransactions admitted(DataSource source) {
         work.admitThisThread();
         return of(source)
-                .orElseGet(() -> substitutes.computeIfAbsent(
-                        source,
-                        same -> new ManagedTransactions(
-                                ManagerListeners.watched(new DataSourceTransactionManager(source)), source, beans)));
+                .orElseGet(() -> substitutes.computeIfAbsent(source, same -> new ManagedTransactions(source, beans)));
     }
 
     /** Managers of JPA come first, because JDBC can join their transactions too. Then the primary one is preferred. */

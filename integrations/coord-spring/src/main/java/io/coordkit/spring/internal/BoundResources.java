@@ -69,6 +69,10 @@ final class BoundResources implements AutoCloseable {
         }
     }
 
+    void atClose(Runnable action) {
+        undo.push(action);
+    }
+
     /** Idempotent. */
     @Override
     public void close() {

@@ -45,6 +45,16 @@ public final class ManagedTransactions {
 
     /** @param source the one under which the manager binds its connection */
     ManagedTransactions(PlatformTransactionManager manager, DataSource source, ListableBeanFactory beans) {
+        this(manager, source, beans, true);
+    }
+
+    /** Creates a manager for a data source that has none. */
+    ManagedTransactions(DataSource source, ListableBeanFactory beans) {
+        this(ManagerListeners.watched(new DataSourceTransactionManager(source)), source, beans, false);
+    }
+
+    private ManagedTransactions(
+            PlatformTransactionManager manager, DataSource source, ListableBeanFactory beans, boolean isBean) {
         this.manager = manager;
         this.source = source;
         this.onlyShowsConnection =
@@ -54,7 +64,7 @@ public final class ManagedTransactions {
         this.hasOtherManagers = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
                                 beans, PlatformTransactionManager.class, true, false)
                         .length
-                > 1;
+                > (isBean ? 1 : 0);
     }
 
     /**
@@ -186,7 +196,8 @@ public final class ManagedTransactions {
                         if (!source.equals(DataSourceKeys.of(ofPart))) {
                             duringWork.replace(DataSourceKeys.of(ofPart), new SharedConnection(lent));
                         }
-                        outer.refuseUse(duringWork);
+                        outer.refuseUse(duringWork, transaction);
+                        OtherDataSource.watchAll(duringWork, transaction);
                     }));
             return true;
         } catch (RuntimeException reported) {

@@ -17,8 +17,8 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.util.ClassUtils;
 
 /**
- * Tells the {@link TransactionBoundary} if a manager is about to begin. If the application has messages or sagas, it also
- * marks each {@link OpenTransaction}. Thread-safe.
+ * Tells the {@link TransactionBoundary} and each {@link OtherDataSource} about the transactions of a manager. If the
+ * application has messages or sagas, it also marks each {@link OpenTransaction}. Thread-safe.
  */
 public final class ManagerListeners implements BeanPostProcessor, PriorityOrdered {
     /** Comes early, because an advisor can make Spring create a manager together with the other post-processors. */
@@ -38,7 +38,7 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
     static PlatformTransactionManager watched(AbstractPlatformTransactionManager manager) {
         // The application's own collection may be immutable.
         List<TransactionExecutionListener> all = new ArrayList<>(manager.getTransactionExecutionListeners());
-        all.add(0, new Announcer());
+        all.add(0, new Announcer(manager));
         if (Stream.of("io.coordkit.txn.outbox.SqlOutbox", "io.coordkit.txn.saga.SqlSagas")
                 .anyMatch(type -> ClassUtils.isPresent(type, ManagerListeners.class.getClassLoader()))) {
             all.add(1, new Marker());
@@ -75,10 +75,21 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
         }
     }
 
-    private static final class Announcer implements TransactionExecutionListener {
+    private record Announcer(PlatformTransactionManager manager) implements TransactionExecutionListener {
         @Override
         public void beforeBegin(TransactionExecution execution) {
             TransactionBoundary.beforeBegin(execution);
+            OtherDataSource.beforeBegin(manager, execution);
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
+            OtherDataSource.afterEnd(execution);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+            OtherDataSource.afterEnd(execution);
         }
 
         @Override

@@ -93,13 +93,13 @@ final class OuterTransactions implements AutoCloseable {
 
     /** Released programs may nest the transactions of parts that they have built themselves, so that stays allowed. */
     private void refuseNesting() {
-        if (isOfStarter
-                && callbacks.stream()
-                        .anyMatch(each -> each instanceof TransactionBoundary open && open.refusesNesting())) {
-            throw TransactionBoundary.forbidden(
-                    "This call would commit on its own, and be repeated with the step or the work around"
-                            + " it. Call send without inTransaction, so that the message joins the current"
-                            + " transaction");
+        for (TransactionSynchronization each : callbacks) {
+            if (isOfStarter && each instanceof TransactionBoundary open && open.refusesNesting()) {
+                throw open.forbidden(
+                        "This call would commit on its own, and be repeated with the step or the work around"
+                                + " it. Call send without inTransaction, so that the message joins the current"
+                                + " transaction");
+            }
         }
     }
 
@@ -122,12 +122,15 @@ final class OuterTransactions implements AutoCloseable {
 
     /** The manager of JPA does not mark the connection that it shows. */
     static boolean isInTransaction(@Nullable Object resource) {
+        if (resource instanceof OtherDataSource) {
+            return false;
+        }
         return resource instanceof ConnectionHolder
                 || (resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
     }
 
     /** Refuses each use of the outer resources that the new transaction has not replaced. */
-    void refuseUse(BoundResources duringWork) {
+    void refuseUse(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
         long databases = resources.values().stream()
                 .filter(ConnectionHolder.class::isInstance)
                 .count();
@@ -139,6 +142,7 @@ final class OuterTransactions implements AutoCloseable {
                     TransactionSynchronizationManager.getResourceMap().get(key))) {
                 duringWork.beforeUse(key, () -> {
                     throw TransactionBoundary.forbidden(
+                            transaction,
                             "This code would join the open transaction of another transaction manager,"
                                     + " which does not commit together with Coordkit's row. Open the outbox on that"
                                     + " manager's data source, or use that database outside of once and inTransaction");

@@ -1,8 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -38,11 +36,12 @@ final class SharedConnection extends ConnectionHolder {
         transaction.onLentConnection(lent -> {
             try (BoundResources bound = new BoundResources()) {
                 bound.replace(DataSourceKeys.of(source), new SharedConnection(lent));
-                outer.refuseUse(bound);
+                outer.refuseUse(bound, transaction);
                 if (transaction.isByUrl()) {
                     ApplicationManagers.ofAllApplications()
                             .forEach(manager -> refuseSecondPool(manager, transaction, bound));
                 }
+                OtherDataSource.watchAll(bound, transaction);
                 transaction.runAndCommit();
             }
         });
@@ -55,21 +54,13 @@ final class SharedConnection extends ConnectionHolder {
                 .filter(key ->
                         !TransactionSynchronizationManager.getResourceMap().containsKey(key))
                 .forEach(key -> bound.beforeUse(key, () -> {
-                    if (isSameDatabase(transaction, manager.source())) {
+                    if (OtherDataSource.isSameDatabase(transaction, manager.source())) {
                         throw TransactionBoundary.forbidden(
+                                transaction,
                                 "This code uses the application's DataSource, but Coordkit has opened that"
                                         + " database by its JDBC URL. So the two would not commit together. In the"
                                         + " coordkit properties, write app:database in place of that URL");
                     }
                 }));
-    }
-
-    private static boolean isSameDatabase(ApplicationFramework.Transaction transaction, DataSource other) {
-        try {
-            return transaction.sharesDatabaseWith(other);
-        } catch (SQLException e) {
-            throw new BackendUnreachableException(
-                    "The application's database does not answer: " + SqlFailureKind.reason(e), e);
-        }
     }
 }

@@ -37,6 +37,7 @@ final class SpareAttempt {
                     bound.replace(manager.source(), shared);
                     bound.replace(DataSourceKeys.of(ofPart), shared);
                     sessionKeys.forEach(key -> bound.beforeUse(key, attempt::giveUp));
+                    OtherDataSource.watchAll(bound, transaction);
                     attempt.work(transaction);
                 }
                 transaction.beforeCommit();

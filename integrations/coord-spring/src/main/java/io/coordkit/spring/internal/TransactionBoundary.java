@@ -50,9 +50,18 @@ final class TransactionBoundary implements TransactionSynchronization {
         this.hasOtherManagers = hasOtherManagers;
     }
 
-    /** Returns the exception for a mistake that every repetition would make too. A try is refused, and a saga stops. */
-    static IllegalStateException forbidden(String reason) {
-        return new IllegalStateException(reason, new SQLFeatureNotSupportedException(reason));
+    /**
+     * Returns the exception for a mistake that every repetition would make too. A try is refused, and a saga stops, also if
+     * the code catches the exception.
+     */
+    static IllegalStateException forbidden(ApplicationFramework.Transaction transaction, String reason) {
+        IllegalStateException refusal = new IllegalStateException(reason, new SQLFeatureNotSupportedException(reason));
+        transaction.refuse(refusal);
+        return refusal;
+    }
+
+    IllegalStateException forbidden(String reason) {
+        return forbidden(transaction, reason);
     }
 
     boolean refusesNesting() {
@@ -91,17 +100,18 @@ final class TransactionBoundary implements TransactionSynchronization {
                 instanceof TransactionBoundary suspended) {
             suspended.isExplained = true;
             if (!next.isReadOnly()) {
-                throw forbidden(MUST_STAY);
+                throw suspended.forbidden(MUST_STAY);
             }
         }
     }
 
     /** Call this after a manager has begun. The code must not leave a read-only transaction inside ours either. */
     static void afterBegin() {
-        if (TransactionSynchronizationManager.hasResource(TransactionBoundary.class)
+        if (TransactionSynchronizationManager.getResource(TransactionBoundary.class)
+                        instanceof TransactionBoundary suspended
                 && TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new BeforeSuspension(() -> {
-                throw forbidden(MUST_STAY);
+                throw suspended.forbidden(MUST_STAY);
             }));
         }
     }

@@ -36,6 +36,7 @@ public final class CommitBlocker {
     final FailedCalls failedCalls = new FailedCalls();
 
     private volatile boolean allowsImplicitCommits;
+    private volatile boolean mayHaveCommitted;
 
     /** Records that the next statement may commit the transaction. */
     @FunctionalInterface
@@ -57,6 +58,11 @@ public final class CommitBlocker {
     /** Statements such as DDL do no harm while the transaction has no row of Coordkit. */
     void allowImplicitCommits(boolean allows) {
         allowsImplicitCommits = allows;
+    }
+
+    /** Whether a statement has run that was allowed to commit. */
+    boolean mayHaveCommitted() {
+        return mayHaveCommitted;
     }
 
     private SQLTransactionRollbackException rollbackOnly(Throwable cause) {
@@ -129,10 +135,11 @@ public final class CommitBlocker {
     Object watched(Call statement) throws Throwable {
         requireOpen();
         if (allowsImplicitCommits) {
+            mayHaveCommitted = true;
             return statement.run();
         }
         doubt.set(true);
-        Statements.Call<Boolean> isSame = own().dialect().watchTransaction(own());
+        Statements.Call<Boolean> isSame = own().dialect().watchTransaction(own(), "coordkit_watch");
         Object answer;
         try {
             answer = statement.run();

@@ -370,7 +370,7 @@ public final class LentConnection {
     }
 
     /** Returns the SQL text that a call gives to the database; null if it gives none. */
-    private static @Nullable String sql(Method method, Object @Nullable [] arguments) {
+    static @Nullable String sql(Method method, Object @Nullable [] arguments) {
         String name = method.getName();
         if (name.equals("setTransactionIsolation")) {
             return "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL"; // the statement that H2 runs for it

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** An open transaction in which both Coordkit and the application's code write. Not thread-safe. */
 public final class LocalTransaction {
@@ -28,6 +29,7 @@ public final class LocalTransaction {
     private final List<Mark> marks = new ArrayList<>(1);
     private final List<CommitBlocker.Check> last = new ArrayList<>(1);
     private boolean isChecked;
+    private @Nullable RuntimeException refusal;
 
     /**
      * Marks a row of Coordkit as in doubt while statements run that may commit, such as a stored procedure. If one does,
@@ -87,8 +89,30 @@ public final class LocalTransaction {
     }
 
     /** Allows statements such as DDL on MySQL, until Coordkit writes its first row through {@link CallerTransactions}. */
-    public void allowImplicitCommits() {
+    public void allowImplicitCommits() throws SQLException {
         blocker.allowImplicitCommits(true);
+        watchUnseenStatements();
+    }
+
+    /**
+     * Prevents the commit if an unseen statement ends the transaction. Call this if there is no row to
+     * {@link #protect}. The work is not repeated, because that end may have been a commit.
+     */
+    public void watchUnseenStatements() throws SQLException {
+        if (seesAllStatements() || !sql.dialect().endsTransactionsImplicitly()) {
+            return;
+        }
+        Statements.Call<Boolean> isSame = sql.dialect().watchTransaction(sql, "coordkit_whole");
+        last(() -> {
+            if (!blocker.mayHaveCommitted() && !isSame.run()) {
+                throw new SQLTransactionRollbackException(
+                        "Transaction '" + blocker.name()
+                                + "' has ended in the middle of its work, so the rest is rolled"
+                                + " back. Probably the code has caught a deadlock; let that exception pass. If a native"
+                                + " query has committed, as DDL does, run it outside of the transaction",
+                        "40000");
+            }
+        });
     }
 
     /**
@@ -168,6 +192,9 @@ public final class LocalTransaction {
 
     /** Fails if the code has caught a failure that has spoilt the transaction. Usually takes no round trip. */
     public void requireWhole() throws SQLException {
+        if (refusal != null) {
+            throw refusal;
+        }
         blocker.requireOpen();
         if (blocker.hasSeenFailure()) {
             requireNotAborted();
@@ -200,6 +227,11 @@ public final class LocalTransaction {
     /** Runs the action if the transaction is rolled back, once its connection is given back. */
     public void afterRollback(Runnable action) {
         end.afterRollback.add(action);
+    }
+
+    /** Remembers that the framework has refused a call of the application's code. */
+    void refuse(RuntimeException reason) {
+        refusal = reason;
     }
 
     void beforeCommit() throws SQLException {

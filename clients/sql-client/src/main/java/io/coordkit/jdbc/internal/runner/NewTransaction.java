@@ -7,6 +7,7 @@ import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
 import io.coordkit.jdbc.internal.CallerConnections;
+import io.coordkit.jdbc.internal.SameDatabase;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.sql.JdbcUrl;
@@ -226,6 +227,18 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public boolean sharesDatabaseWith(DataSource other) throws SQLException {
-        return runner.client.sameDatabase().isDatabaseOf(other);
+        try (Connection connection = other.getConnection()) {
+            return SameDatabase.isSharedBy(local().sql(), connection);
+        }
+    }
+
+    @Override
+    public Connection borrowFrom(DataSource other, Runnable beforeWrite) throws SQLException {
+        return OtherConnection.watched(local().sql(), other.getConnection(), beforeWrite);
+    }
+
+    @Override
+    public void refuse(RuntimeException refusal) {
+        local().refuse(refusal);
     }
 }

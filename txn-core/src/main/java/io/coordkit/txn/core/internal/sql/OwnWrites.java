@@ -96,6 +96,7 @@ public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
     @Override
     public TxnRecord run(LocalTransaction local) throws SQLException {
         TxnRecord mine = LogRules.newRecord(commit);
+        local.watchUnseenStatements();
         local.last(() -> {
             local.requireCommittable();
             isWorking = false;
