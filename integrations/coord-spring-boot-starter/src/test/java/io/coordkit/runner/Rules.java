@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowingConsumer;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -124,15 +125,19 @@ final class Rules {
 
     /** Returns whether it has caught the exception of a real deadlock. */
     static boolean loseDeadlock(Shop shop, Connection connection) throws SQLException {
+        return loseDeadlock(shop, sql -> shop.execute(connection, sql));
+    }
+
+    static boolean loseDeadlock(Shop shop, ThrowingConsumer<String> loser) throws SQLException {
         String mine = shop.account();
         String theirs = shop.account();
-        shop.execute(connection, Shop.update(mine));
+        loser.accept(Shop.update(mine));
         try (Connection other = shop.lock(theirs);
                 Statement statement = other.createStatement()) {
             statement.execute(shop.server.winDeadlock(theirs));
             CompletableFuture<?> winner = Cell.async(() -> statement.execute(Shop.update(mine)));
             Patiently.await("the other transaction waits", Shop.PATIENCE, () -> shop.isAwaited(mine));
-            Throwable caught = catchThrowable(() -> shop.execute(connection, Shop.update(theirs)));
+            Throwable caught = catchThrowable(() -> loser.accept(Shop.update(theirs)));
             winner.join();
             return SqlFailureKind.of(caught) == SqlFailureKind.CONFLICT;
         }

@@ -50,8 +50,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -305,6 +307,67 @@ class RunnerSurroundingsTest {
                 .executeWithoutResult(
                         status -> assertThat(cell.call(connection -> {})).isNull());
         cell.assertEffects(1);
+    }
+
+    /** Hibernate's own statements bypass Coordkit here, and it does not mark the transaction. */
+    @ParameterizedTest
+    @EnumSource
+    void caughtDeadlockOnTheManagersConnection_commitsAllOrNothing(Place place) {
+        Shop shop = shop(Stack.JPA_PREPARED, Server.MARIADB);
+        for (boolean isInListener : List.of(false, true)) {
+            Cell cell = new Cell(shop, place);
+            AtomicBoolean hasLost = new AtomicBoolean();
+            Runnable lose = () -> {
+                shop.entities().flush();
+                shop.entities()
+                        .unwrap(Session.class)
+                        .doWork(unseen -> hasLost.set(hasLost.get()
+                                || Rules.loseDeadlock(
+                                        shop, sql -> unseen.createStatement().execute(sql))));
+            };
+            Throwable failure = cell.call(
+                    isInListener
+                            ? connection -> shop.context().publishEvent(new Shop.Sold(lose, () -> {}))
+                            : connection -> lose.run());
+            assertThat(hasLost).isTrue();
+            cell.assertEffects(failure == null ? 1 : 0);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JPA", "JPA_PREPARED"})
+    void ownWrites_leaveTheEntitiesOfOpenInViewAlone(Stack stack) {
+        Shop shop = shop(stack, Server.POSTGRESQL);
+        Cell ofRequest = new Cell(shop, Place.OWN_WRITES);
+        EntityManagerFactory factory = shop.context().getBean(EntityManagerFactory.class);
+        try (EntityManager session = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(session));
+            Account account = session.find(Account.class, ofRequest.id());
+            account.effects++;
+            ofRequest.another().assertCommits(1, connection -> {});
+            ofRequest.another().assertFails("not allowed", Connection::commit);
+            assertThat(shop.entities().contains(account)).isTrue();
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
+        }
+        ofRequest.assertEffects(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void caughtRefusal_commitsNothing(Place place) {
+        Shop shop = shop(Stack.JDBC, Server.POSTGRESQL);
+        for (TransactionTemplate leaving : List.of(
+                shop.template(TransactionDefinition.PROPAGATION_REQUIRES_NEW),
+                shop.template(TransactionDefinition.PROPAGATION_NOT_SUPPORTED),
+                new TransactionTemplate(shop.otherManager))) {
+            Runnable audit = () -> assertThatThrownBy(() -> leaving.executeWithoutResult(status -> {}));
+            new Cell(shop, place).assertFails("Let the method join", connection -> audit.run());
+            new Cell(shop, place)
+                    .assertFails(
+                            "Let the method join",
+                            connection -> shop.context().publishEvent(new Shop.Sold(audit, () -> {})));
+        }
     }
 
     @Test

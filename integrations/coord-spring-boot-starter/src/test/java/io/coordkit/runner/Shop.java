@@ -31,6 +31,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -96,6 +98,18 @@ final class Shop implements AutoCloseable {
 
     /** @param options follow the URL in the pool */
     Shop(Stack stack, Server server, String url, String options, Map<String, String> changed) {
+        this(stack, server, url, options, changed, pool -> pool, context -> {});
+    }
+
+    /** @param beans changes the application before its start */
+    Shop(
+            Stack stack,
+            Server server,
+            String url,
+            String options,
+            Map<String, String> changed,
+            UnaryOperator<DataSource> wrapper,
+            Consumer<AnnotationConfigApplicationContext> beans) {
         this.stack = stack;
         this.server = server;
         outside = new JdbcTemplate(new DriverManagerDataSource(url));
@@ -104,7 +118,7 @@ final class Shop implements AutoCloseable {
         pool.setMaximumPoolSize(20);
         pool.setMinimumIdle(1);
         jta = stack.hasJta() ? new JtaApplication(url + options, stack == Stack.JTA_XA) : null;
-        source = jta == null ? pool : Jta.dataSource(jta.pool, JtaApplication.MANAGER);
+        source = jta == null ? wrapper.apply(pool) : Jta.dataSource(jta.pool, JtaApplication.MANAGER);
         BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
         Map<String, String> settings = new HashMap<>(Map.of(
                 "coordkit.tcc.log",
@@ -131,12 +145,13 @@ final class Shop implements AutoCloseable {
                     Listeners.class,
                     settings.entrySet().stream().map(Object::toString).toArray(String[]::new));
             context.registerBean(TransactionalEventListenerFactory.class);
-            context.registerBean(DataSource.class, () -> pool);
+            context.registerBean("source", DataSource.class, () -> source, bean -> bean.setPrimary(true));
             context.registerBean("willing", BranchEndpoint.class, () -> willing);
             context.registerBean("stock", GuardedParticipant.class, this::openStock);
             context.registerBean(GuardedSagaParticipant.class, this::openPayments);
             context.registerBean("otherManager", JdbcTransactionManager.class, () -> otherManager);
-            stack.register(context, pool);
+            stack.register(context, source);
+            beans.accept(context);
             context.registerBean(DisposableBean.class, () -> this::awaitHeld);
             context.refresh();
             stock = context.getBean(GuardedParticipant.class);
@@ -197,7 +212,7 @@ final class Shop implements AutoCloseable {
         if (stack.hasJpa()) {
             entities().createNativeQuery(sql).executeUpdate();
         } else if (stack == Stack.JDBC) {
-            new JdbcTemplate(pool).update(sql);
+            new JdbcTemplate(source).update(sql);
         } else {
             try (Statement statement = connection.createStatement()) {
                 statement.execute(sql);
@@ -252,6 +267,7 @@ final class Shop implements AutoCloseable {
     public void close() {
         if (context != null) {
             context.close();
+            pool.close();
             return;
         }
         CompletableFuture<?> other = Cell.async(payments::close);

@@ -4,6 +4,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,10 +35,11 @@ public final class SameDatabase {
             return true;
         }
 
-        boolean isSame = executor.once(own -> Dialect.fits(own.dialect(), connection)
-                && own.dialect()
-                        .identity(own)
-                        .equals(own.dialect().identity(new Statements(connection, own.dialect()))));
+        // The connection may be unusable during Coordkit's own statements, which suspend a JTA transaction.
+        var own = executor.once(sql -> Map.entry(sql.dialect(), sql.dialect().identity(sql)));
+        Dialect dialect = own.getKey();
+        boolean isSame = Dialect.fits(dialect, connection)
+                && own.getValue().equals(dialect.identity(new Statements(connection, dialect)));
         if (isSame) {
             urls.add(url);
         }

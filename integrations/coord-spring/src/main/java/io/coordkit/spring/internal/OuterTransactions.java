@@ -63,10 +63,10 @@ final class OuterTransactions implements AutoCloseable {
         outer.suspend();
         Collection<Object> bound = outer.hidden.hideAll();
         return new ApplicationFramework.Suspension() {
-            /** Without a manager of JDBC or JPA, the transaction may be one of JTA. */
+            /** Without a manager of JDBC or JPA, JTA or another library may have a transaction on the data source. */
             @Override
             public boolean isComplete() {
-                return !outer.isActive || manager.isPresent();
+                return manager.isPresent();
             }
 
             @Override
