@@ -73,7 +73,8 @@ public interface Tcc extends TxnService {
          * <p>If the work fails, its writes are rolled back and the transaction is aborted. This method then throws the
          * exception of the work. A checked exception is thrown as the cause of a {@link TxnException}.
          *
-         * <p>The work runs on a thread of the coordinator. If the database rolls the work back because of another
+         * <p>The work runs on the caller's thread; {@link LocalWork} names the exceptions.
+         * If the database rolls the work back because of another
          * transaction, the work runs again. It does not run if a participant refused the try, or if the gid was decided
          * before.
          *

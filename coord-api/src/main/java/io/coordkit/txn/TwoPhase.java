@@ -102,7 +102,8 @@ public interface TwoPhase extends TxnService {
          * <p>If the work fails, everything is rolled back. This method then throws the exception of the work. A checked
          * exception is thrown as the cause of a {@link TxnException}.
          *
-         * <p>The work runs on a thread of the coordinator. If the database rolls the work back because of another
+         * <p>The work runs on the caller's thread; {@link LocalWork} names the exceptions.
+         * If the database rolls the work back because of another
          * transaction, the work runs again. It does not run if a branch did not prepare, or if the gid was decided
          * before. The work must not need rows that the body has written, because those rows are locked.
          *

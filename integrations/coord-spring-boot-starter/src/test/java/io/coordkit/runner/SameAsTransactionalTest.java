@@ -214,10 +214,10 @@ class SameAsTransactionalTest {
         shop.context().getBean(Billing.class).bill(invoice, id);
     }
 
-    private static List<?> rows(Shop shop, String id) {
-        return shop.outside.queryForList(
+    private static List<String> rows(Shop shop, String id) {
+        return shop.outside.query(
                 "SELECT concat_ws(', ', tableoid::regclass, tenant, clerk) FROM invoice WHERE id = ?",
-                String.class,
+                (row, number) -> row.getString(1),
                 id);
     }
 
