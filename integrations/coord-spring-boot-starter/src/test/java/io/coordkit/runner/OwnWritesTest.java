@@ -8,7 +8,9 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Inbox;
+import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.LocalWork;
@@ -19,6 +21,7 @@ import io.coordkit.txn.tcc.TccCoordinator;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,6 +162,21 @@ class OwnWritesTest {
     }
 
     @Test
+    void callersThatHoldAPoolWithUnknownLoad_doNotDeadlock() {
+        UnaryOperator<DataSource> opaque = pool -> new DelegatingDataSource(pool) {
+            @Override
+            public boolean isWrapperFor(Class<?> type) {
+                return false;
+            }
+        };
+        try (Shop shop = shop(Stack.PLAIN, Server.POSTGRESQL, opaque, Map.of("coordkit.pool-size", "20"))) {
+            crowd(
+                    shop,
+                    sale -> new JdbcTemplate(shop.source).query("SELECT 1", (RowCallbackHandler) row -> sale.run()));
+        }
+    }
+
+    @Test
     void requestsWithOpenInView_doNotDeadlock_andKeepTheirTenant() {
         try (Shop shop = shop(Stack.JPA, Tenancy.preparing("SET search_path = %s, public"))) {
             shop.outside.execute(NORTH);
@@ -229,6 +247,24 @@ class OwnWritesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void signsOfTenants_areFoundOnMariaDbAndH2(boolean isH2) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(isH2 ? "jdbc:h2:mem:" : Server.MARIADB.create())) {
+            Statements sql = Statements.on(connection);
+            assertThat(sql.dialect().readsSessionVariables(sql)).isFalse();
+            if (isH2) {
+                assertThat(sql.dialect().hasOtherSchemas(sql)).isFalse();
+                sql.execute("CREATE SCHEMA north; CREATE TABLE north.sale (id INT)");
+            } else {
+                sql.execute("CREATE TRIGGER audit BEFORE INSERT ON account FOR EACH ROW SET NEW.id = @clerk");
+                assertThat(sql.dialect().readsSessionVariables(sql)).isTrue();
+                Server.MARIADB.create();
+            }
+            assertThat(sql.dialect().hasOtherSchemas(sql)).isTrue();
+        }
+    }
+
     @Test
     void roleOfTheTenant_needsNoRightOnTheLog() {
         String role = "clerk_" + UUID.randomUUID().toString().substring(0, 8);
@@ -248,7 +284,8 @@ class OwnWritesTest {
         try (Shop shop = shop(Stack.JDBC, TransactionAwareDataSourceProxy::new)) {
             shop.template(PROPAGATION_REQUIRED).executeWithoutResult(status -> {
                 new JdbcTemplate(shop.source).update("INSERT INTO sale VALUES ('caller')");
-                commitAndFail(shop);
+                new Cell(shop, Place.OWN_WRITES).assertCommits(1, connection -> {});
+                assertThat(sales(shop)).as("before the caller's commit").isEmpty();
             });
             assertThat(sales(shop)).containsExactly("caller");
         }
@@ -278,11 +315,12 @@ class OwnWritesTest {
             caller.commit();
             assertThat(sales(shop)).containsExactly("caller");
 
-            shop.kit.outbox().inTransaction(outer -> {
-                new Cell(shop, Place.OWN_WRITES)
-                        .assertFails(
-                                "needs a transaction",
-                                connection -> shop.kit.outbox().send("mail", null, new byte[0]));
+            Outbox outbox = shop.kit.outbox();
+            outbox.inTransaction(outer -> {
+                new Cell(shop, Place.OWN_WRITES).assertCommits(1, connection -> outbox.send("mail", null, new byte[0]));
+                assertThat(shop.outside.queryForList("SELECT 1 FROM coordkit_outbox"))
+                        .as("before the caller's commit")
+                        .hasSize(1);
                 return true;
             });
         }

@@ -68,6 +68,7 @@ public final class CallerConnections {
 
     /** Runs the call under its {@link CallerDeadline}. */
     public <T> T inTime(Supplier<T> call) {
+        relievePool();
         return connections.watchdog().until(deadline, call);
     }
 
@@ -87,14 +88,19 @@ public final class CallerConnections {
 
     /** Whether the pool is exhausted, and the spare connection can replace one that is prepared for the caller. */
     public boolean needsSpareConnection() throws SQLException {
-        return staysExhausted() && executor.once(spareFits());
+        relievePool();
+        return isOnlySpareLeft() && executor.once(spareFits());
     }
 
-    private boolean staysExhausted() {
+    private void relievePool() {
         if (executor.isPoolExhausted()) {
             caller.returnIdleConnections();
         }
-        return isOnlySpareLeft();
+    }
+
+    /** A pool that does not even count the spare connection cannot tell its load. */
+    private boolean mayBeBlocked() {
+        return executor.isIndependent() && (executor.isPoolExhausted() || executor.connectionsInUse() == 0);
     }
 
     private boolean isOnlySpareLeft() {
@@ -102,10 +108,10 @@ public final class CallerConnections {
     }
 
     private SqlSession openBehindWrapper() throws SQLException {
-        if (!staysExhausted() || caller.connection().isEmpty()) {
+        if (!isOnlySpareLeft() || caller.connection().isEmpty()) {
             long began = System.nanoTime();
             Optional<ConnectionLoan> prepared = deadline.borrowUnless(
-                    () -> System.nanoTime() - began > STALL.toNanos() && isOnlySpareLeft(), connections::fromSource);
+                    () -> System.nanoTime() - began > STALL.toNanos() && mayBeBlocked(), connections::fromSource);
             if (prepared.isPresent()) {
                 return apartFromCaller(prepared.get());
             }
@@ -130,9 +136,11 @@ public final class CallerConnections {
 
     /** A router unwraps to the pool of this thread's tenant. */
     private boolean isRoutedToSamePool() {
-        return KnownPool.of(connections.source(), 0)
-                .map(KnownPool::identity)
-                .equals(connections.knownPool().map(KnownPool::identity));
+        return connections
+                .knownPool()
+                .flatMap(own -> KnownPool.of(connections.source(), own.size())
+                        .filter(pool -> pool.identity() == own.identity()))
+                .isPresent();
     }
 
     private SqlSession apartFromCaller(ConnectionLoan prepared) throws SQLException {
