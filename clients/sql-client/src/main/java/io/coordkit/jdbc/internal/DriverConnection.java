@@ -3,12 +3,15 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.sql.DriverTypes;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reaches the driver's connection behind that of a pool. Stateless. */
 public final class DriverConnection {
+    private static final List<String> DRIVERS =
+            List.of("org.postgresql.PGConnection", "com.mysql.cj.jdbc.JdbcConnection");
     private static final int MOST_WRAPPERS = 8;
     private static final Logger log = LoggerFactory.getLogger(DriverConnection.class);
 
@@ -34,6 +37,14 @@ public final class DriverConnection {
         try {
             for (int depth = 0; depth < MOST_WRAPPERS; depth++) {
                 inner = Objects.requireNonNull(inner.unwrap(Connection.class));
+            }
+            for (String type : DRIVERS) { // some wrappers have only returned themselves
+                if (DriverTypes.unwrap(inner, type)
+                                .map(DriverTypes.Unwrapped::target)
+                                .orElse(null)
+                        instanceof Connection found) {
+                    return found;
+                }
             }
         } catch (SQLException | RuntimeException e) { // wrappers throw anything
             log.trace("A wrapper hides its connection", e);

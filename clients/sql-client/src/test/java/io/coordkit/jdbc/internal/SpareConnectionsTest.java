@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
+import org.apache.commons.dbcp2.DelegatingConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,6 +155,19 @@ class SpareConnectionsTest {
         assertThat(ofDriver.isClosed()).isTrue();
         loan.discard();
         assertThat(closeLater(pool.getConnection()).isValid(20)).isTrue();
+    }
+
+    @Test
+    void abortBehindAWrapperOfAgroal_freesThePlaceToo() throws SQLException {
+        DataSource pool = pool("Agroal with metrics", TestDatabase.of(Kind.POSTGRESQL), 1);
+        Connection ofPool = pool.getConnection();
+        // As Spring's wrappers do, this one unwraps to itself.
+        Connection wrapper = new DelegatingConnection<>(ofPool);
+
+        DriverConnection.abort(wrapper);
+        ofPool.close();
+
+        assertThat(((AgroalDataSource) pool).getMetrics().activeCount()).isZero();
     }
 
     @Test
