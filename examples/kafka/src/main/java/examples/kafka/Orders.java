@@ -33,7 +33,8 @@ public class Orders {
     }
 
     private static void shop(String brokers, DataSource dataSource) throws InterruptedException, SQLException {
-        Map<String, Object> settings = Map.of("bootstrap.servers", brokers);
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", brokers, "delivery.timeout.ms", 15_000, "request.timeout.ms", 10_000);
         var producer = new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer());
         Coordkit kit = Coordkit.on(dataSource)
                 .destination("orders", KafkaMessages.destination(producer, settings, "shop.orders"))
@@ -60,7 +61,7 @@ public class Orders {
         }
     }
 
-    private static void billing(String brokers, String group, Inbox inbox) throws SQLException {
+    static void billing(String brokers, String group, Inbox inbox) throws SQLException {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
                 brokers,
@@ -97,7 +98,7 @@ public class Orders {
         }
     }
 
-    private static DataSource database(String name, String table) throws SQLException {
+    static DataSource database(String name, String table) throws SQLException {
         DataSource database = JdbcConnectionPool.create("jdbc:h2:mem:" + name + ";WRITE_DELAY=0", "", "");
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {

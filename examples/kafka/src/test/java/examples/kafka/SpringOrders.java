@@ -5,6 +5,7 @@ import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.Codec;
 import java.sql.SQLException;
+import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ class SpringOrders {
     @Bean
     static DefaultErrorHandler repeatUntilItWorks() {
         var handler = new DefaultErrorHandler(new FixedBackOff(1_000, FixedBackOff.UNLIMITED_ATTEMPTS));
+        handler.setClassifications(Map.of(), true); // also repeat a record that cannot be converted
         handler.setRetryListeners((record, failure, attempt) -> log.warn("Attempt {} has failed", attempt, failure));
         return handler;
     }

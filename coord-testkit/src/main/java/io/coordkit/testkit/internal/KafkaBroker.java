@@ -20,6 +20,12 @@ public final class KafkaBroker implements AutoCloseable {
     /** The password of the account {@code shop}, which has no rights at first. */
     public static final String PASSWORD = "only-for-tests";
 
+    private static final String WITHOUT_CONTROLLER = """
+            process.roles=broker
+            node.id=%d
+            listeners=PLAINTEXT://%s,SASL_PLAINTEXT://%s
+            """;
+
     private static final String SETTINGS = """
             process.roles=broker,controller
             node.id=1
@@ -28,7 +34,9 @@ public final class KafkaBroker implements AutoCloseable {
             controller.listener.names=CONTROLLER
             listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
             log.dirs=%4$s
-            sasl.enabled.mechanisms=PLAIN
+            sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256
+            listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=\
+            org.apache.kafka.common.security.scram.ScramLoginModule required;
             listener.name.sasl_plaintext.plain.sasl.jaas.config=\
             org.apache.kafka.common.security.plain.PlainLoginModule required user_shop="%5$s";
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
@@ -43,14 +51,19 @@ public final class KafkaBroker implements AutoCloseable {
     private final String address = freeAddress();
     private final String addressWithLogin = freeAddress();
     private final Path folder;
+    private final String controller;
+    private final String settings;
     private ChildJvm process;
 
-    private KafkaBroker(Path folder, String... settings) throws IOException {
+    private KafkaBroker(Path folder, int number, String controller, String settings) throws IOException {
+        this.controller = controller;
+        this.settings = settings;
         this.folder = folder;
         Files.writeString(
                 folder.resolve("server.properties"),
-                SETTINGS.formatted(address, addressWithLogin, freeAddress(), folder.resolve("data"), PASSWORD)
-                        + String.join("\n", settings));
+                SETTINGS.formatted(address, addressWithLogin, controller, folder.resolve("data"), PASSWORD)
+                        + (number == 1 ? "" : WITHOUT_CONTROLLER.formatted(number, address, addressWithLogin))
+                        + settings);
         process = launch();
     }
 
@@ -64,7 +77,12 @@ public final class KafkaBroker implements AutoCloseable {
         if ("none".equals(System.getProperty("coordkit.servers"))) {
             throw MissingServer.because("The test needs a server, but coordkit.servers is none");
         }
-        return new KafkaBroker(folder, settings);
+        return new KafkaBroker(folder, 1, freeAddress(), String.join("\n", settings));
+    }
+
+    /** Starts a further broker of this cluster, with a number from 2. Only the first one is a controller. */
+    public KafkaBroker startAnother(int number) throws IOException {
+        return new KafkaBroker(Files.createDirectory(folder.resolve("broker-" + number)), number, controller, settings);
     }
 
     private static String freeAddress() {
@@ -103,7 +121,7 @@ public final class KafkaBroker implements AutoCloseable {
         return address;
     }
 
-    /** The host and port for SASL/PLAIN. */
+    /** The host and port for SASL, with PLAIN or SCRAM-SHA-256. */
     public String addressWithLogin() {
         return addressWithLogin;
     }

@@ -2,19 +2,21 @@ package io.coordkit.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.coordkit.kafka.internal.KafkaRecords;
+import io.coordkit.kafka.internal.ProducerSettings;
 import io.coordkit.kafka.internal.TopicDestination;
 import io.coordkit.outbox.AsyncDestination;
 import java.util.Map;
-import java.util.Objects;
+import java.util.UUID;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.header.Header;
 
 /**
  * Delivers the messages of an outbox to Kafka, and finds their ids for a consumer's inbox.
  *
- * <p>A record has the key and the bytes of its message. The header {@code coordkit-message-id} has the id, and
- * {@code traceparent} the trace, if there is one. The outbox deletes a message only after the broker's acknowledgement.
+ * <p>A record has the key, the bytes and the headers of its message, unless a {@link MessageToRecord} chooses others.
+ * The header {@code coordkit-message-id} has the id, and {@code traceparent} the trace, if there is one. The outbox
+ * deletes a message only after the broker's acknowledgement.
  * A topic can get a message twice, also after later messages of its key.
  *
  * <p>The setting {@code coordkit.outbox.destinations.<name>} needs no code. Its value is
@@ -31,11 +33,30 @@ public final class KafkaMessages {
      * @param producer has a {@code StringSerializer} for keys, and a {@code ByteArraySerializer} for values
      * @param settings the map or the properties from which the producer was created. A producer does not show them
      * @throws io.coordkit.ConfigurationException if {@code acks} is not {@code all}, if {@code transactional.id} is set,
-     *     or if the name of the topic is malformed
+     *     if a serializer takes any object, as those for JSON do, or if the name of the topic is malformed
      */
     public static AsyncDestination destination(Producer<String, byte[]> producer, Map<?, ?> settings, String topic) {
-        Objects.requireNonNull(producer, "producer");
-        return new TopicDestination(topic, settings, () -> producer, () -> {});
+        return TopicDestination.onProducer(producer, settings, topic, KafkaRecords.toTopic(topic));
+    }
+
+    /** As {@link #destination(Producer, Map, String)}, with a function that makes each record. */
+    public static AsyncDestination destination(
+            Producer<String, byte[]> producer, Map<?, ?> settings, MessageToRecord records) {
+        return TopicDestination.onProducer(producer, settings, null, records);
+    }
+
+    /**
+     * Returns a destination with a producer of its own, and a function that makes each record. The producer opens at
+     * the first message, is replaced if it breaks, and closes with the outbox. Give the destination itself to the
+     * outbox. Inside a wrapper, it learns neither of the close nor of the lease, from which its time limits follow.
+     *
+     * @param settings those of Kafka's producer, with {@code bootstrap.servers}. They are copied. Serializers do not apply
+     * @throws io.coordkit.ConfigurationException if {@code acks} is not {@code all}, if {@code transactional.id} is set,
+     *     or if a setting is malformed
+     */
+    public static AsyncDestination destination(Map<?, ?> settings, MessageToRecord records) {
+        Map<String, Object> copy = ProducerSettings.copyForOutbox(settings, "");
+        return TopicDestination.withOwnProducer(() -> copy, null, records);
     }
 
     /**
@@ -45,13 +66,22 @@ public final class KafkaMessages {
      * @throws IllegalArgumentException if the record has no such id
      */
     public static String id(ConsumerRecord<?, ?> record) {
-        Header header = record.headers().lastHeader(TopicDestination.ID_HEADER);
-        if (header == null || header.value() == null) {
-            throw new IllegalArgumentException("The record at offset " + record.offset() + " of " + record.topic() + "-"
-                    + record.partition() + " has no header " + TopicDestination.ID_HEADER
-                    + ", so its duplicates cannot be"
-                    + " found. Send it through an outbox, or let its producer put a unique id into that header");
-        }
-        return new String(header.value(), UTF_8);
+        return KafkaRecords.id(record)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "The record at offset " + record.offset() + " of " + record.topic() + "-"
+                                + record.partition() + " has no header " + KafkaRecords.ID_HEADER
+                                + ", so its duplicates cannot be found. If the topic has records that come from no outbox,"
+                                + " call KafkaMessages.idOrPosition instead"));
+    }
+
+    /**
+     * As {@link #id}, for a topic that also has records of other producers. Such a record gets an id from its topic,
+     * partition, offset and timestamp. An inbox then notices if it is read twice, but not if it was sent twice.
+     */
+    public static String idOrPosition(ConsumerRecord<?, ?> record) {
+        // Offsets begin again in a topic that is created again. The name of a topic can be too long for an id.
+        return KafkaRecords.id(record)
+                .orElseGet(() -> UUID.nameUUIDFromBytes(record.topic().getBytes(UTF_8)) + "/" + record.partition() + "/"
+                        + record.offset() + "/" + record.timestamp());
     }
 }

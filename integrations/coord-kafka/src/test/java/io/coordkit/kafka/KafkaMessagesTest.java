@@ -16,7 +16,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,41 +23,24 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jdbi.v3.core.Jdbi;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What arrives at a real broker, and what an operator sees if the broker refuses it. */
 class KafkaMessagesTest extends OnBroker {
-
-    private Coordkit open(String uri) {
-        return Coordkit.on(pool)
-                .set(DESTINATION + "out", uri)
-                .set("coordkit.outbox.retry-max", "1s")
-                .open();
-    }
-
-    private static String send(Coordkit kit, @Nullable String key, String text) throws SQLException {
-        return kit.outbox().inTransaction(connection -> kit.outbox().send("out", key, Codec.text(), text));
-    }
-
-    private static Producer<String, byte[]> producer(Map<String, Object> settings) {
-        return new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer());
-    }
 
     @Test
     void record_hasKeyValueIdAndTrace_andTheProducerStaysOpen() throws Exception {
@@ -88,7 +70,71 @@ class KafkaMessagesTest extends OnBroker {
                 .containsExactly("coordkit-message-id: " + ids.get(0), "traceparent: " + trace);
         assertThat(records.get(1).headers()).hasSize(1);
         assertThatThrownBy(() -> KafkaMessages.id(records.get(2)))
-                .hasMessageContaining("has no header coordkit-message-id");
+                .hasMessageContainingAll("has no header coordkit-message-id", "idOrPosition");
+        assertThat(KafkaMessages.idOrPosition(records.get(0))).isEqualTo(ids.get(0));
+        ConsumerRecord<String, String> foreign = records.get(2);
+        assertThat(KafkaMessages.idOrPosition(foreign))
+                .as("an id that inboxes have stored")
+                .isEqualTo("b515e18a-a3fb-37d2-a4d7-ca5a95ef73e1/" + foreign.partition() + "/" + foreign.offset() + "/"
+                        + foreign.timestamp());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void function_choosesTheRecord_butNotOurHeaders_andItsFailureBlocksOnlyItsKey(boolean isOurs) throws Exception {
+        String topic = "chosen-" + isOurs;
+        createTopic(topic, Map.of());
+        var shared = new RecordHeaders()
+                .add("type", "of function".getBytes(UTF_8))
+                .add("coordkit-message-id", new byte[1])
+                .add("TraceParent", new byte[1]);
+        MessageToRecord function = message -> switch (message.read(Codec.text())) {
+            case "unknown" -> throw new IOException("no such type");
+            case "bad topic" -> new ProducerRecord<>("a b", message.bytes());
+            case "delete" -> new ProducerRecord<>(topic, 3, "other", null, shared);
+            default -> new ProducerRecord<>(topic, 3, "other", message.bytes(), shared);
+        };
+        Map<String, Object> settings = Map.of("bootstrap.servers", broker.address());
+        String first;
+        try (var producer = producer(settings);
+                Coordkit kit = Coordkit.on(pool)
+                        .destination(
+                                "out",
+                                isOurs
+                                        ? KafkaMessages.destination(settings, function)
+                                        : KafkaMessages.destination(producer, settings, function))
+                        .open()) {
+            awaitError(kit, send(kit, "a", "unknown"), "no such type");
+            awaitError(kit, send(kit, "b", "bad topic"), "InvalidTopicException");
+            var writer = kit.outbox().withHeaders(Map.of("type", "of message", "Tenant", "Süd\r\nOst"));
+            first = kit.outbox().inTransaction(connection -> writer.send("out", "k", Codec.text(), "value"));
+            String last = send(kit, "k", "delete");
+            Patiently.await(
+                    "the tombstone",
+                    PATIENCE,
+                    () -> kit.outbox().admin().show(last).isEmpty());
+        }
+        awaitNoProducer();
+
+        List<ConsumerRecord<String, String>> records = records(topic);
+        assertThat(records)
+                .map(record -> record.partition() + " " + record.key() + " " + record.value())
+                .containsExactly("3 other value", "3 other null");
+        assertThat(records.get(0).headers())
+                .map(header -> header.key() + ": " + new String(header.value(), UTF_8))
+                .containsExactly("coordkit-message-id: " + first, "type: of function", "Tenant: Süd\r\nOst");
+        assertThat(records.get(1).headers()).hasSize(2);
+    }
+
+    @Test
+    void lambdaThatDropsOurStage_losesNothing() throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", broker.address(), "max.block.ms", 100);
+        try (var producer = producer(settings);
+                Coordkit kit = Coordkit.on(pool)
+                        .destination("out", KafkaMessages.destination(producer, settings, "never")::send)
+                        .open()) {
+            awaitError(kit, send(kit, "k", "a"), "'never'");
+        }
     }
 
     @Test
@@ -177,15 +223,6 @@ class KafkaMessagesTest extends OnBroker {
         assertThat(coordctl("doctor", "--set=" + DESTINATION + "out=kafka:orders"))
                 .contains("outbox")
                 .doesNotContain("coord-kafka");
-    }
-
-    private static String awaitError(Coordkit kit, String id, String cause) {
-        OutboxAdmin messages = kit.outbox().admin();
-        Patiently.await(
-                "the error " + cause,
-                PATIENCE,
-                () -> messages.show(id).orElseThrow().lastError().contains(cause));
-        return messages.show(id).orElseThrow().lastError();
     }
 
     private void assertShown(Coordkit kit, String id, String cause) throws IOException {

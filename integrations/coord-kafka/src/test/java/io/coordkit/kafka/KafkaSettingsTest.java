@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.kafka.internal.KafkaDestinationProvider;
+import io.coordkit.kafka.internal.KafkaRecords;
 import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.net.URI;
@@ -13,10 +14,13 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +42,31 @@ class KafkaSettingsTest {
         assertThatThrownBy(() -> KafkaMessages.destination(new MockProducer<>(), settings, "orders"))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("'orders'", key, remedy);
+    }
+
+    /** Like the serializers for JSON and Avro. */
+    abstract static class OfAnyObject<T> implements Serializer<T> {
+        @Override
+        public byte[] serialize(String topic, T data) {
+            return new byte[0];
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key.serializer", "value.serializer"})
+    void serializerThatWouldEncodeAgain_isRefused_unlessCoordkitOpensTheProducer(String key) {
+        for (Object serializer : List.of(OfAnyObject.class, OfAnyObject.class.getName())) {
+            Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:9092", key, serializer);
+            assertThatThrownBy(() -> KafkaMessages.destination(new MockProducer<>(), settings, "orders"))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(key, "a second time");
+            KafkaMessages.destination(settings, KafkaRecords.toTopic("orders"));
+        }
+        // Spring Boot's default, which an argument of the producer's constructor overrides.
+        KafkaMessages.destination(
+                new MockProducer<>(),
+                Map.of("bootstrap.servers", "127.0.0.1:9092", key, StringSerializer.class),
+                "orders");
     }
 
     @Test

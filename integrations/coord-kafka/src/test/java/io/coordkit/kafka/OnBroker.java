@@ -1,11 +1,17 @@
 package io.coordkit.kafka;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.Coordkit;
+import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.KafkaBroker;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +20,20 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jdbi.v3.core.Jdbi;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +59,11 @@ abstract class OnBroker {
 
     @BeforeAll
     static void startBroker() throws IOException {
-        broker = KafkaBroker.start(folder, "auto.create.topics.enable=false");
+        broker = KafkaBroker.start(
+                folder,
+                "auto.create.topics.enable=false",
+                "connections.max.reauth.ms=3000",
+                "super.users=User:ANONYMOUS;User:writer");
         admin = Admin.create(Map.of("bootstrap.servers", broker.address()));
     }
 
@@ -87,6 +105,57 @@ abstract class OnBroker {
             });
         }
         return records;
+    }
+
+    final Coordkit open(String uri) {
+        return Coordkit.on(pool)
+                .set(DESTINATION + "out", uri)
+                .set("coordkit.outbox.retry-max", "1s")
+                .open();
+    }
+
+    static String send(Coordkit kit, @Nullable String key, String text) throws SQLException {
+        return kit.outbox().inTransaction(connection -> kit.outbox().send("out", key, Codec.text(), text));
+    }
+
+    static Producer<String, byte[]> producer(Map<String, Object> settings) {
+        return new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer());
+    }
+
+    static String awaitError(Coordkit kit, String id, String cause) {
+        OutboxAdmin messages = kit.outbox().admin();
+        Patiently.await(
+                "the error " + cause,
+                PATIENCE,
+                () -> messages.show(id).orElseThrow().lastError().contains(cause));
+        return messages.show(id).orElseThrow().lastError();
+    }
+
+    /** Creates or changes an account that has all rights. Its open connections must log in again within 3 s. */
+    static void setPassword(String password) throws Exception {
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
+                        "writer", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), password)))
+                .all()
+                .get();
+    }
+
+    /** Writes or replaces the file with the login of that account. */
+    static Path writeLogin(String password) throws IOException {
+        Path draft = Files.writeString(folder.resolve("draft"), """
+                delivery.timeout.ms=4000
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=SCRAM-SHA-256
+                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="writer" password="%s";
+                """.formatted(password));
+        return Files.move(draft, folder.resolve("writer.properties"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static void awaitNoProducer() {
+        Patiently.await(
+                "the end of all producers",
+                PATIENCE,
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("kafka-producer")));
     }
 
     final long number(String query) {

@@ -3,7 +3,6 @@ package io.coordkit.kafka.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.ConfigText;
-import io.coordkit.outbox.Message;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,19 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Opens destinations by the URIs that {@link io.coordkit.kafka.KafkaMessages} describes. */
 public final class KafkaDestinationProvider implements DestinationProvider {
     private static final Pattern ADDRESS =
             Pattern.compile("(?://(?<brokers>[^/]+)/)?(?<topic>[\\w.-]+)(?:\\?config=(?<file>[^&\\x00]+))?");
     private static final Pattern BROKER = Pattern.compile("(?:[\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}");
-
-    /** With Kafka's defaults, a missing topic shows only after a minute, and the largest message does not fit. */
-    private static final Map<String, Object> DEFAULTS = Map.of(
-            ProducerConfig.MAX_BLOCK_MS_CONFIG, 5_000, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 2 * Message.MAX_BYTES);
 
     /** Called by {@link java.util.ServiceLoader}. */
     public KafkaDestinationProvider() {}
@@ -43,16 +35,8 @@ public final class KafkaDestinationProvider implements DestinationProvider {
     public Remote open(URI uri, Settings settings, Duration callTimeout) {
         Matcher address = parse(uri);
         String topic = address.group("topic");
-        Map<String, Object> config = producerSettings(address, settings);
-        OwnProducer producer = new OwnProducer(config);
-        TopicDestination destination = new TopicDestination(topic, config, producer::get, producer::close);
-        try {
-            var unused = new ProducerConfig(config);
-        } catch (ConfigException e) {
-            throw new ConfigurationException(
-                    "The producer for the topic '" + topic + "' has a wrong setting: " + e.getMessage(), e);
-        }
-        return destination;
+        return TopicDestination.withOwnProducer(
+                () -> producerSettings(address, settings), topic, KafkaRecords.toTopic(topic));
     }
 
     private static Matcher parse(URI uri) {
@@ -73,11 +57,9 @@ public final class KafkaDestinationProvider implements DestinationProvider {
     private static Map<String, Object> producerSettings(Matcher address, Settings settings) {
         String topic = address.group("topic");
         String brokers = address.group("brokers");
-        Map<String, Object> config = new HashMap<>(DEFAULTS);
+        Map<String, Object> config = new HashMap<>();
         if (brokers == null) {
-            config.putAll(settings.context().service().kafkaProducer);
-            // Producers with the same id would clash in JMX.
-            config.computeIfPresent(ProducerConfig.CLIENT_ID_CONFIG, (key, id) -> id + "-outbox-" + topic);
+            config.putAll(ProducerSettings.copyForOutbox(settings.context().service().kafkaProducer, "-" + topic));
         }
         if (address.group("file") != null) {
             Path file = Path.of(address.group("file"));
@@ -91,8 +73,6 @@ public final class KafkaDestinationProvider implements DestinationProvider {
                             + ". With Spring Boot, the application needs one bean of type ProducerFactory."
                             + " If it has several, mark one as @Primary");
         }
-        config.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
-        config.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
         return config;
     }
 
