@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -40,6 +41,11 @@ public interface ApplicationFramework {
      */
     default <T> T call(String name, Callable<T> work) throws Exception {
         return work.call();
+    }
+
+    /** As {@link #call}, for a participant on this data source. */
+    default <T> T serve(DataSource source, String participant, Supplier<T> work) {
+        return work.get();
     }
 
     /** Returns the hook of the application that has this data source, once this thread's work may use it. */

@@ -2,6 +2,7 @@ package io.coordkit.spring;
 
 import io.coordkit.spring.internal.ApplicationManagers;
 import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.spring.internal.CallTraces;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.spring.internal.SpringFramework;
 import java.util.Optional;
@@ -101,7 +102,7 @@ abstract class BackgroundWorkLifecycle extends SpringFramework
 
     @Override
     public <T> T call(String name, Callable<T> work) throws Exception {
-        return traces.call(name, work);
+        return traces.call(name, work::call);
     }
 
     @Override

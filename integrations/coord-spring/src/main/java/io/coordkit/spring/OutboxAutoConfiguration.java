@@ -6,6 +6,7 @@ import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.spring.internal.CallTraces;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -5,6 +5,7 @@ import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.Sagas;
+import io.coordkit.spring.internal.CallTraces;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -7,6 +7,7 @@ import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.spring.internal.CallTraces;
 import io.coordkit.spring.internal.HookBean;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import java.util.List;

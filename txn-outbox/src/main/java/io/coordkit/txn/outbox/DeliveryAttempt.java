@@ -54,20 +54,26 @@ final class DeliveryAttempt {
 
     /** Calls the destination, and returns whether it has answered. Only an {@link AsyncDestination} answers later. */
     boolean call() {
-        inTrace(() -> {
-            try {
-                Optional<Message> message = read();
-                if (message.isPresent()) {
-                    send(message.get());
-                } else {
-                    batch.end(null); // the claim is lost, and the batch now ignores the answer
-                    answered(null);
-                }
-            } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
-                answered(e);
+        try {
+            Optional<Message> message = read(); // first, because a tracer of the pool may clear the MDC
+            if (message.isPresent()) {
+                inTrace(() -> sendOrFail(message.get()));
+            } else {
+                batch.end(null); // the claim is lost, and the batch now ignores the answer
+                answered(null);
             }
-        });
+        } catch (RuntimeException | Error e) { // such as a lack of memory for the content
+            answered(e);
+        }
         return answer.isDone();
+    }
+
+    private void sendOrFail(Message message) {
+        try {
+            send(message);
+        } catch (Exception | Error e) { // the user's code may throw anything, and this must block only its key
+            answered(e);
+        }
     }
 
     private Optional<Message> read() {

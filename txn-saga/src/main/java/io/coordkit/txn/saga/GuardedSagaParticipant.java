@@ -11,6 +11,7 @@ import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantTraces;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -52,6 +53,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     private final CountedRepeats repeats;
     private final SagaGuardPurge purge;
     private final ParticipantWorkers workers;
+    private final ParticipantTraces traces;
     private final SqlExecutor database;
 
     GuardedSagaParticipant(
@@ -61,6 +63,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
             CountedRepeats repeats,
             SagaGuardPurge purge,
             ParticipantWorkers workers,
+            ParticipantTraces traces,
             SqlExecutor database) {
         this.name = name;
         this.guard = guard;
@@ -68,6 +71,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
         this.repeats = repeats;
         this.purge = purge;
         this.workers = workers;
+        this.traces = traces;
         this.database = database;
     }
 
@@ -148,7 +152,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
             SagaCall call, String operation, QueuedCall queued, Statements.Call<TryReply> work) {
         LogContext context = LogContext.here(call.sagaId());
         Supplier<TryReply> guarded = () -> calls.run(call, call.run(), call.step(), work);
-        return workers.submit(gate(), queued, () -> context.call(() -> repeats.run(call, operation, guarded)));
+        return workers.submit(gate(), queued, () -> traces.call(context, () -> repeats.run(call, operation, guarded)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantTraces;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,6 +117,7 @@ public final class GuardedSagaParticipantBuilder {
                 new CountedRepeats(database, table),
                 purge,
                 workers,
+                new ParticipantTraces(dataSource, logic.name()),
                 database);
     }
 }

@@ -66,9 +66,7 @@ final class SagaTask {
     private void runAndEnd(Supplier<Optional<SagaRow>> claim) {
         boolean hasMoved = false;
         try {
-            hasMoved = claim.get()
-                    .map(row -> new LogContext(row.id(), row.start.trace()).call(() -> runHere(row)))
-                    .orElse(false);
+            hasMoved = claim.get().map(row -> inTrace(row, () -> runHere(row))).orElse(false);
         } catch (RuntimeException e) {
             if (!engine.isClosed()) {
                 log.warn(
@@ -150,7 +148,12 @@ final class SagaTask {
                         && !hasJustBegun
                         && row.writtenAfter.plus(FRESH).isBefore(Instant.now()));
         hasJustBegun = mustBegin;
-        return mustBegin ? engine.store(new SagaChange(row).begin()) : attempt(row);
+        // A tracer of the pool may have cleared the MDC at the last statement.
+        return mustBegin ? engine.store(new SagaChange(row).begin()) : inTrace(row, () -> attempt(row));
+    }
+
+    private static <T> T inTrace(SagaRow row, Supplier<T> work) {
+        return new LogContext(row.id(), row.start.trace()).call(work);
     }
 
     private Optional<SagaChange> attempt(SagaRow row) {

@@ -11,6 +11,7 @@ import io.coordkit.time.Scheduler;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.PayloadReader;
+import io.coordkit.txn.core.internal.ParticipantTraces;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.core.internal.TryLocks;
@@ -59,14 +60,20 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner, BranchAdmins {
     private final ParticipantBranches branches;
     private final ParticipantWorkers workers;
+    private final ParticipantTraces traces;
     private final Scheduler scheduler;
     private final @Nullable TryLocks locks;
 
     /** @param locks null if tries need no locks */
     GuardedParticipant(
-            ParticipantBranches branches, ParticipantWorkers workers, Scheduler scheduler, @Nullable TryLocks locks) {
+            ParticipantBranches branches,
+            ParticipantWorkers workers,
+            ParticipantTraces traces,
+            Scheduler scheduler,
+            @Nullable TryLocks locks) {
         this.branches = branches;
         this.workers = workers;
+        this.traces = traces;
         this.scheduler = scheduler;
         this.locks = locks;
     }
@@ -166,7 +173,8 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
 
     private CompletableFuture<TryReply> answer(
             WorkGate gate, BranchCall call, LogContext context, @Nullable MultiHold holds) {
-        return workers.submit(gate, QueuedCall.of(call), () -> context.call(() -> branches.answer(call, holds)));
+        return workers.submit(
+                gate, QueuedCall.of(call), () -> traces.call(context, () -> branches.answer(call, holds)));
     }
 
     /** Returns false, because {@link #call} only passes the call to the participant's own threads. */

@@ -12,6 +12,7 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
+import io.coordkit.txn.core.internal.ParticipantTraces;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.core.internal.TryLocks;
@@ -216,6 +217,6 @@ public final class GuardedParticipantBuilder<P> {
         TryLocks tryLocks = locking == null
                 ? null
                 : new TryLocks(locking, client.threads(), limit.get().usual(), scheduler::nanoTime);
-        return new GuardedParticipant(branches, workers, scheduler, tryLocks);
+        return new GuardedParticipant(branches, workers, new ParticipantTraces(dataSource, name), scheduler, tryLocks);
     }
 }

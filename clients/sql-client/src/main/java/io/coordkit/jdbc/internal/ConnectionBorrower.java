@@ -156,11 +156,21 @@ final class ConnectionBorrower {
 
     /** Borrows a connection on this thread, so that the data source can choose or prepare it for the caller. */
     SqlSession openAsCaller(StatementTimeouts limits) throws SQLException {
+        if (followsHook()) {
+            noteHookedStep();
+        }
         return prepare(fromSource(), limits);
+    }
+
+    private void noteHookedStep() {
+        account.ifPresent(known -> known.hasHookedSteps = true);
     }
 
     /** Limits the statements on a connection that a framework has borrowed. */
     AdoptedConnection adopt(Connection connection, StatementTimeouts limits) throws SQLException {
+        if (HookRunner.isInHook()) {
+            noteHookedStep();
+        }
         StatementSetting freshReads = Objects.requireNonNull(traits).freshReads();
         return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), freshReads, limits, watchdog);
     }

@@ -24,6 +24,9 @@ final class PoolAccount implements PoolLoad {
     final AtomicBoolean hasWarnedOfJta = new AtomicBoolean();
     final KnownPool pool;
 
+    /** Set once a step has needed a connection that is prepared for its hook, which the spare one is not. */
+    volatile boolean hasHookedSteps;
+
     private PoolAccount(KnownPool pool) {
         this.pool = pool;
     }
@@ -55,7 +58,7 @@ final class PoolAccount implements PoolLoad {
 
     @Override
     public boolean hasSpareForSteps() {
-        return SpareConnections.uses(pool).anyMatch(SqlExecutor.Use.USER_CODE::equals);
+        return !hasHookedSteps && SpareConnections.uses(pool).anyMatch(SqlExecutor.Use.USER_CODE::equals);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     private final ConfigurableListableBeanFactory beans;
     private final ApplicationWork work;
     final HookBean hook;
+    private final CallTraces traces;
     private final Thread starter = Thread.currentThread();
     private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
     private volatile @Nullable List<ManagedTransactions> found;
@@ -35,6 +37,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     public ApplicationManagers(ConfigurableListableBeanFactory beans, ApplicationWork work) {
         this.beans = beans;
         this.work = work;
+        this.traces = new CallTraces(CallTraces.PARTICIPANT, beans);
         this.hook = beans.getBean(HookBean.NAME, HookBean.class);
     }
 
@@ -64,6 +67,11 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
         return RUNNING.stream()
                 .filter(each -> each.isBean(source) || each.has(source))
                 .findFirst();
+    }
+
+    /** Observes the call of a participant. During the start, the registry must not be created on this thread. */
+    <T> T observe(String participant, Supplier<T> call) {
+        return work.hasAllBeans() ? traces.call(participant, call::get) : call.get();
     }
 
     /** The managers of all applications that have started. */

@@ -33,6 +33,16 @@ final class SharedConnection extends ConnectionHolder {
     /** Runs a transaction on a data source that has no manager. */
     static void run(DataSource source, ApplicationFramework.Transaction transaction, OuterTransactions outer)
             throws SQLException {
+        try (BoundResources hidden = new BoundResources()) {
+            hidden.replace(
+                    DataSourceKeys.of(source), null); // a transaction-aware source would lend the outer connection
+            runOnLent(source, transaction, outer);
+        }
+    }
+
+    private static void runOnLent(
+            DataSource source, ApplicationFramework.Transaction transaction, OuterTransactions outer)
+            throws SQLException {
         transaction.onLentConnection(lent -> {
             try (BoundResources bound = new BoundResources()) {
                 bound.replace(DataSourceKeys.of(source), new SharedConnection(lent));

@@ -2,10 +2,12 @@ package io.coordkit.spring.internal;
 
 import io.coordkit.StepHook;
 import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.LogContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -49,6 +51,15 @@ public class SpringFramework implements ApplicationFramework {
         } else {
             ApplicationFramework.super.run(source, transaction);
         }
+    }
+
+    @Override
+    public <T> T serve(DataSource source, String participant, Supplier<T> work) {
+        Optional<ApplicationManagers> owner =
+                hasJdbc && !LogContext.currentTrace().isEmpty()
+                        ? ApplicationManagers.ownerOf(source)
+                        : Optional.empty();
+        return owner.isPresent() ? owner.get().observe(participant, work) : work.get();
     }
 
     @Override
