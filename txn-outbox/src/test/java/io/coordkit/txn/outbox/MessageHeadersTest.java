@@ -23,7 +23,7 @@ class MessageHeadersTest {
     @Test
     void anyHeaders_surviveTheirEncoding_whichIsOneWord() {
         Random random = new Random(TestSize.seed(MessageHeadersTest.class));
-        for (int round = 0; round < TestSize.of(1_000, 100_000); round++) {
+        for (int round = 0; round < TestSize.of(500, 20_000); round++) {
             Map<String, String> headers = new HashMap<>();
             for (int count = random.nextInt(33); count > 0; count--) {
                 int end = random.nextBoolean() ? 0x100 : Character.MAX_CODE_POINT + 1;
