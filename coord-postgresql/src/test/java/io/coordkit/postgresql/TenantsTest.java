@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A data source that chooses its database by the tenant must always see the tenant that opened the client. */
+/** A data source that chooses its database by the tenant sees the tenant of the opener, except in own writes. */
 class TenantsTest {
     private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
     private static final Duration WAIT = Duration.ofMinutes(1);
@@ -99,5 +99,18 @@ class TenantsTest {
             }
         }
         assertThat(tenants).containsExactly("opener");
+    }
+
+    @Test
+    void ownWrites_useTheTenantOfTheCaller() throws Exception {
+        try (Tcc tcc = TccCoordinator.builder().log(SqlTxnLog.using(database)).open()) {
+            TENANT.set("caller");
+            tcc.begin("own")
+                    .timeout(WAIT)
+                    .run(tx -> "order", (connection, value) -> {})
+                    .orElseThrow();
+        }
+
+        assertThat(tenants).containsExactlyInAnyOrder("opener", "caller");
     }
 }
