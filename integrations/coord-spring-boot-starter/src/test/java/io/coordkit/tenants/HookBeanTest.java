@@ -3,6 +3,7 @@ package io.coordkit.tenants;
 import static io.coordkit.tenants.TenantDatabase.PATIENCE;
 import static io.coordkit.tenants.TenantDatabase.TENANTS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
@@ -13,6 +14,7 @@ import io.coordkit.tenants.TenantDatabase.Guest;
 import io.coordkit.tenants.TenantDatabase.Separation;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Tcc;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,6 +93,23 @@ class HookBeanTest {
                     .await(PATIENCE);
 
             assertThat(database.bookings()).containsExactly("north has note");
+
+            database.withoutConnections(() -> CompletableFuture.runAsync(
+                            () -> {
+                                TenantsExample.TENANT.set("south");
+                                assertThatNoException()
+                                        .isThrownBy(() -> hotel.getBean(Tcc.class)
+                                                .begin("order")
+                                                .timeout(PATIENCE)
+                                                .run(
+                                                        tx -> "order",
+                                                        (connection, id) -> jdbc.update(
+                                                                "INSERT INTO booking (id) VALUES (?)", id)));
+                            },
+                            task -> new Thread(task).start()))
+                    .join();
+
+            assertThat(database.bookings()).as("own writes").contains("south has order");
         }
     }
 }
