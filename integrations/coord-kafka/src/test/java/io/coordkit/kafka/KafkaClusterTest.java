@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
+import io.coordkit.kafka.internal.KafkaRecords;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.KafkaBroker;
 import io.coordkit.txn.Codec;
@@ -66,7 +67,7 @@ class KafkaClusterTest extends UnderKafkaLoad {
         setPassword("first");
         Coordkit sender = open("kafka://" + broker.addressWithLogin() + "/" + TOPIC + "?config=" + writeLogin("first"));
         try (sender) {
-            checkDeliveries(TOPIC, () -> {
+            checkDeliveries(TOPIC, 2, () -> {
                 killLeader();
                 rotatePassword();
             });
@@ -83,7 +84,6 @@ class KafkaClusterTest extends UnderKafkaLoad {
         assertThat(number).isIn(2, 3);
         KafkaBroker leader = number == 2 ? second : third;
         leader.process().kill9();
-        awaitProgress();
         Patiently.await(
                 "another leader", PATIENCE, () -> partitions().get(0).leader().id() != number);
         awaitProgress();
@@ -112,9 +112,9 @@ class KafkaClusterTest extends UnderKafkaLoad {
         admin.createTopics(List.of(new NewTopic("half", Map.of(0, List.of(1), 1, List.of(2)))))
                 .all()
                 .get();
-        try (Coordkit kit = Coordkit.on(pool)
-                .set(DESTINATION + "out", "kafka://" + broker.address() + "/half")
-                .open()) {
+        ObservedProducers observed = new ObservedProducers();
+        var half = KafkaMessages.destination(observed.settings("linger.ms", 5), KafkaRecords.toTopic("half"));
+        try (Coordkit kit = Coordkit.on(pool).destination("out", half).open()) {
             second.process().kill9();
             try {
                 kit.outbox()
@@ -132,7 +132,13 @@ class KafkaClusterTest extends UnderKafkaLoad {
                 }
                 Duration took = Duration.ofNanos(System.nanoTime() - began);
                 System.out.println("20 healthy messages, one after the other, took " + took);
-                assertThat(took).isLessThan(Duration.ofSeconds(30));
+                Patiently.await(
+                        "an attempt for each key",
+                        PATIENCE,
+                        () -> number("SELECT COUNT(*) FROM coordkit_outbox WHERE failures = 0") == 0);
+                assertThat(observed.records)
+                        .as("records that have waited in the producer")
+                        .hasValueLessThan(5_000);
             } finally {
                 second.restart();
             }

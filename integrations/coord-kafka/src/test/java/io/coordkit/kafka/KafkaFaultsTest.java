@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Writers commit and roll back without a break, while the broker and the senders are paused and killed. */
+/** Writers commit and roll back, while the broker and the senders are paused and killed. */
 class KafkaFaultsTest extends UnderKafkaLoad {
     private static final String TOPIC = "faults";
     private final List<ChildJvm> senders = new ArrayList<>();
@@ -25,7 +26,7 @@ class KafkaFaultsTest extends UnderKafkaLoad {
     void nothingIsLost_noRollbackArrives_keysKeepTheirOrder_andEachEffectHappensOnce() throws Exception {
         createTopic(TOPIC, Map.of());
         try {
-            checkDeliveries(TOPIC, this::causeFaults);
+            checkDeliveries(TOPIC, TestSize.of(1, 5), this::causeFaults);
 
             senders.get(0).tell("return from main");
             assertThat(senders.get(0).waitFor(PATIENCE))

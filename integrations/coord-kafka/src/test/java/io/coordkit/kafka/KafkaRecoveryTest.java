@@ -15,66 +15,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Test;
 
 /** Deliveries continue without a restart after a failure of the producer, and beside that of a topic or partition. */
 class KafkaRecoveryTest extends OnBroker {
-    private final Observed observed = new Observed();
-
-    private static final class Observed {
-        final List<Map<String, ?>> producers = new CopyOnWriteArrayList<>();
-        final AtomicInteger records = new AtomicInteger();
-        final AtomicBoolean killsThread = new AtomicBoolean();
-    }
-
-    /** Runs inside the real producer. */
-    public static final class Interceptor implements ProducerInterceptor<String, byte[]> {
-        private Observed observed = new Observed();
-
-        @Override
-        public void configure(Map<String, ?> settings) {
-            observed = (Observed) Objects.requireNonNull(settings.get("observed"));
-            observed.producers.add(settings);
-        }
-
-        @Override
-        public ProducerRecord<String, byte[]> onSend(ProducerRecord<String, byte[]> record) {
-            observed.records.incrementAndGet();
-            return record;
-        }
-
-        @Override
-        public void onAcknowledgement(RecordMetadata position, Exception failure) {
-            if (failure == null && observed.killsThread.getAndSet(false)) {
-                throw new OutOfMemoryError("planted by the test");
-            }
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private Map<String, Object> settings(String key, int value) {
-        return Map.of(
-                "bootstrap.servers",
-                broker.address(),
-                "interceptor.classes",
-                Interceptor.class.getName(),
-                "observed",
-                observed,
-                key,
-                value);
-    }
+    private final ObservedProducers observed = new ObservedProducers();
 
     private Coordkit deliverTo(Destination destination) {
         return Coordkit.on(pool)
@@ -111,8 +60,8 @@ class KafkaRecoveryTest extends OnBroker {
     void producerWhoseThreadDies_isReplaced() throws Exception {
         createTopic("replaced", Map.of());
         observed.killsThread.set(true);
-        try (Coordkit kit = deliverTo(
-                KafkaMessages.destination(settings("delivery.timeout.ms", 2_000), KafkaRecords.toTopic("replaced")))) {
+        try (Coordkit kit = deliverTo(KafkaMessages.destination(
+                observed.settings("delivery.timeout.ms", 2_000), KafkaRecords.toTopic("replaced")))) {
             send(kit, "k", "a");
             send(kit, "k", "b");
             awaitEmptyOutbox();
@@ -128,7 +77,7 @@ class KafkaRecoveryTest extends OnBroker {
     void applicationsProducerWhoseThreadDies_failsItsMessage() throws Exception {
         createTopic("dead", Map.of());
         observed.killsThread.set(true);
-        Map<String, Object> settings = new HashMap<>(settings("delivery.timeout.ms", 2_000));
+        Map<String, Object> settings = new HashMap<>(observed.settings("delivery.timeout.ms", 2_000));
         settings.put("request.timeout.ms", 1_500);
         try (var producer = producer(settings);
                 Coordkit kit = deliverTo(KafkaMessages.destination(producer, settings, "dead"))) {
@@ -139,8 +88,8 @@ class KafkaRecoveryTest extends OnBroker {
     @Test
     void record_isGivenUpWithinTheLease_andTheProducerStays() throws Exception {
         createTopic("paused", Map.of());
-        try (Coordkit kit =
-                deliverTo(KafkaMessages.destination(settings("linger.ms", 0), KafkaRecords.toTopic("paused")))) {
+        try (Coordkit kit = deliverTo(
+                KafkaMessages.destination(observed.settings("linger.ms", 0), KafkaRecords.toTopic("paused")))) {
             send(kit, "k", "5");
             awaitEmptyOutbox();
             broker.process().pause();
@@ -166,7 +115,7 @@ class KafkaRecoveryTest extends OnBroker {
             case "partition" -> new ProducerRecord<>("half", 4, "k", message.bytes());
             default -> new ProducerRecord<>("half", 0, "k", message.bytes());
         };
-        try (Coordkit kit = deliverTo(KafkaMessages.destination(settings("max.block.ms", 2_000), function))) {
+        try (Coordkit kit = deliverTo(KafkaMessages.destination(observed.settings("max.block.ms", 2_000), function))) {
             List<String> first = List.of(send(kit, null, "topic"), send(kit, null, "partition"));
             first.forEach(id -> awaitError(kit, id, "KafkaException"));
             String healthy = kit.outbox().inTransaction(connection -> {

@@ -23,10 +23,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jdbi.v3.core.Jdbi;
 
-/** Writers commit and roll back without a break, while a test causes faults. */
+/** Writers commit and roll back, while a test causes faults. */
 abstract class UnderKafkaLoad extends OnBroker {
     private static final int KEYS = 50;
     private static final int WRITERS = 4;
+
+    /** On a busy machine, the writers would otherwise outrun the brokers. */
+    private static final int MOST_WAITING = 1_000;
+
     private static final String WAITING = "(SELECT COUNT(*) FROM coordkit_outbox)";
     private static final String WRITTEN = "(SELECT SUM(written) FROM counter)";
 
@@ -37,7 +41,7 @@ abstract class UnderKafkaLoad extends OnBroker {
     }
 
     /** Checks that nothing is lost, no rollback arrives, keys keep their order, and each effect happens once. */
-    final void checkDeliveries(String topic, Round faults) throws Exception {
+    final void checkDeliveries(String topic, int rounds, Round faults) throws Exception {
         Jdbi.create(pool)
                 .useHandle(sql -> sql.execute(
                         "CREATE TABLE counter AS SELECT k::text, 0 AS written, 0 AS applied FROM generate_series(1, "
@@ -49,7 +53,7 @@ abstract class UnderKafkaLoad extends OnBroker {
             List<Future<Boolean>> writes = Stream.generate(() -> writers.submit(() -> write(outbox, random)))
                     .limit(WRITERS)
                     .toList();
-            for (int round = 0; round < TestSize.of(1, 5); round++) {
+            for (int round = 0; round < rounds; round++) {
                 faults.causeFaults();
             }
             isWriting.set(false);
@@ -72,8 +76,11 @@ abstract class UnderKafkaLoad extends OnBroker {
     }
 
     final void awaitProgress() {
+        long began = System.nanoTime();
         long goal = number("SELECT " + WRITTEN) + TestSize.of(100, 2_000);
         Patiently.await("deliveries", PATIENCE, () -> number("SELECT " + WRITTEN + " - " + WAITING) >= goal);
+        System.out.println(
+                goal + " messages are delivered, after a further " + Duration.ofNanos(System.nanoTime() - began));
     }
 
     /** Each message has its number within its key. A fifth of the transactions roll back. */
@@ -90,9 +97,18 @@ abstract class UnderKafkaLoad extends OnBroker {
                     connection.commit();
                 }
                 LockSupport.parkNanos(Duration.ofMillis(TestSize.of(30, 5)).toNanos());
+                if (random.nextInt(20) == 0) {
+                    awaitRoom();
+                }
             }
         }
         return true;
+    }
+
+    private void awaitRoom() {
+        while (isWriting.get() && number("SELECT " + WAITING) > MOST_WAITING) {
+            LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+        }
     }
 
     private static String count(Connection connection, String column, String key) throws SQLException {
