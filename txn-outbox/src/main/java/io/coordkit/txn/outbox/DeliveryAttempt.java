@@ -157,7 +157,7 @@ final class DeliveryAttempt {
     }
 
     private void failed(Throwable thrown) {
-        if (batch.givenUp.isDone()) {
+        if (batch.error().isPresent()) { // given up; the interrupt can arrive before givenUp completes
             cancelStage();
         }
         if (parts.gate().hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt

@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A destination acknowledges after its call has returned. */
 class AsyncDeliveriesTest extends Deliveries {
@@ -116,6 +118,33 @@ class AsyncDeliveriesTest extends Deliveries {
         end.complete(true);
         await("an empty outbox", () -> stored() == 0);
         assertThat(byKey.values()).containsOnly(IntStream.range(0, 16).boxed().toList());
+    }
+
+    /** During an outage, a sender claims only one message of each key. */
+    @ParameterizedTest
+    @CsvSource({"0, 3", "1100, 1"})
+    void manyFailures_countAsAnOutage_unlessAMessageHasJustSucceeded(long millisAfterSuccess, long claims)
+            throws Exception {
+        Duration never = Duration.ofMinutes(10);
+        Outbox outbox = open(quick(pool).retryFirst(never).retryMax(never));
+        sendBad(outbox, 65);
+        CompletableFuture<Long> claimed = new CompletableFuture<>();
+        outbox.deliverToAsync("mail", message -> {
+            if (message.key().orElseThrow().equals("good")) {
+                claimed.complete(Database.run(pool, "SELECT COUNT(claim) FROM coordkit_outbox"));
+            }
+            return later.send(message);
+        });
+        call(64).answer().complete(true);
+        await("the success", () -> stored() == 64);
+        take(Duration.ofMillis(millisAfterSuccess));
+        calls.forEach(call -> call.answer().completeExceptionally(new IOException("offline")));
+        await("the failures", () -> Database.run(pool, "SELECT SUM(failures) FROM coordkit_outbox") == 64);
+
+        outbox.inTransaction(connection -> IntStream.range(0, 3)
+                .mapToObj(i -> outbox.send("mail", "good", new byte[0]))
+                .toList());
+        assertThat(claimed).succeedsWithin(PATIENCE).isEqualTo(claims);
     }
 
     @Test
