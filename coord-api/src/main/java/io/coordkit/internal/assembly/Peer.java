@@ -68,7 +68,8 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
     /** A name may have dots. But a key such as {@code stock.url} or {@code stock.secret} is a mistake, and names no peer. */
     private static String address(Settings addresses, String name) {
         String value = addresses.requireText(name);
-        if (name.contains(".") && (name.matches(".*\\.ur[il]") || !value.matches("(?s)(app:|[\\w+.-]+:/).*"))) {
+        if (name.contains(".")
+                && (name.matches(".*\\.ur[il]") || !value.matches("(?s)(app:|kafka:|grpcs?:|[\\w+.-]+:/).*"))) {
             throw new ConfigurationException("Unknown setting " + addresses.fullKey(name) + ". The form is "
                     + addresses.fullKey("<name>") + "=scheme://host:port, and the name does not end in .url or .uri");
         }

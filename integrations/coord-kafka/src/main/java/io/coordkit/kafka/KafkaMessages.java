@@ -3,7 +3,6 @@ package io.coordkit.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.kafka.internal.KafkaRecords;
-import io.coordkit.kafka.internal.ProducerSettings;
 import io.coordkit.kafka.internal.TopicDestination;
 import io.coordkit.outbox.AsyncDestination;
 import java.util.Map;
@@ -55,8 +54,7 @@ public final class KafkaMessages {
      *     or if a setting is malformed
      */
     public static AsyncDestination destination(Map<?, ?> settings, MessageToRecord records) {
-        Map<String, Object> copy = ProducerSettings.copyForOutbox(settings, "");
-        return TopicDestination.withOwnProducer(() -> copy, null, records);
+        return TopicDestination.withOwnProducer(settings, records);
     }
 
     /**

@@ -20,9 +20,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -33,6 +35,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +127,60 @@ class KafkaMessagesTest extends OnBroker {
                 .map(header -> header.key() + ": " + new String(header.value(), UTF_8))
                 .containsExactly("coordkit-message-id: " + first, "type: of function", "Tenant: Süd\r\nOst");
         assertThat(records.get(1).headers()).hasSize(2);
+    }
+
+    @Test
+    void hook_surroundsAFunction_butNotADestinationFromAUri() throws Exception {
+        createTopic("hooked", Map.of());
+        List<String> hooked = new CopyOnWriteArrayList<>();
+        MessageToRecord function = message -> new ProducerRecord<>("hooked", message.bytes());
+        try (Coordkit kit = Coordkit.on(pool)
+                .hook((call, work) -> {
+                    hooked.add(call.name());
+                    work.run();
+                })
+                .destination("out", KafkaMessages.destination(Map.of("bootstrap.servers", broker.address()), function))
+                .set(DESTINATION + "uri", "kafka://" + broker.address() + "/hooked")
+                .open()) {
+            send(kit, "k", "a");
+            kit.outbox().inTransaction(connection -> kit.outbox().send("uri", "k", new byte[0]));
+            awaitEmptyOutbox();
+        }
+        assertThat(hooked).containsOnly("out");
+    }
+
+    @Test
+    void serializerInTheSettings_isNotRefused_ifTheConstructorHasReplacedIt() throws Exception {
+        createTopic("replaced", Map.of());
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", broker.address(), "value.serializer", KafkaSettingsTest.OfAnyObject.class);
+        try (var producer = producer(settings);
+                Coordkit kit = Coordkit.on(pool)
+                        .destination("out", KafkaMessages.destination(producer, settings, "replaced"))
+                        .open()) {
+            send(kit, "k", "a");
+            awaitEmptyOutbox();
+        }
+        assertThat(records("replaced")).map(ConsumerRecord::value).containsExactly("a");
+
+        try (var producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new KafkaSettingsTest.OfAnyObject<byte[]>() {})) {
+            assertThatThrownBy(() -> KafkaMessages.destination(producer, settings, "replaced"))
+                    .hasMessageContaining("a second time");
+        }
+    }
+
+    @Test
+    void nameWithADot_takesAUriWithoutBrokers() throws Exception {
+        createTopic("shop.orders", Map.of());
+        Path file = Files.writeString(folder.resolve("brokers.properties"), "bootstrap.servers=" + broker.address());
+        try (Coordkit kit = Coordkit.on(pool)
+                .set(DESTINATION + "shop.orders", "kafka:shop.orders?config=" + file)
+                .open()) {
+            kit.outbox().inTransaction(connection -> kit.outbox().send("shop.orders", "k", new byte[0]));
+            awaitEmptyOutbox();
+        }
+        assertThat(records("shop.orders")).hasSize(1);
     }
 
     @Test

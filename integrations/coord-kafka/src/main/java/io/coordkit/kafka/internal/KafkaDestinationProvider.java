@@ -34,9 +34,7 @@ public final class KafkaDestinationProvider implements DestinationProvider {
     @Override
     public Remote open(URI uri, Settings settings, Duration callTimeout) {
         Matcher address = parse(uri);
-        String topic = address.group("topic");
-        return TopicDestination.withOwnProducer(
-                () -> producerSettings(address, settings), topic, KafkaRecords.toTopic(topic));
+        return new TopicDestination.FromUri(() -> producerSettings(address, settings), address.group("topic"));
     }
 
     private static Matcher parse(URI uri) {

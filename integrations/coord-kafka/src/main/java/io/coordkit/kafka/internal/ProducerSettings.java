@@ -16,6 +16,7 @@ import static org.apache.kafka.clients.producer.ProducerConfig.VALUE_SERIALIZER_
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.LogText;
 import io.coordkit.outbox.Message;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,6 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -33,8 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The checked settings of a producer. With them, Kafka does not lose or change an acknowledged record. Immutable. */
-public final class ProducerSettings {
+final class ProducerSettings {
     private static final long LEAST_DELIVERY_MILLIS = 5_000;
+    private static final Map<String, Class<?>> SERIALIZERS = Map.of(
+            KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class,
+            VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
 
     /** Takes any object, but leaves texts and bytes as they are. */
     private static final String HARMLESS_SERIALIZER =
@@ -54,8 +60,7 @@ public final class ProducerSettings {
         requireDurable();
         try {
             if (leaseIfOwn == null) {
-                requireUnchangedBytes(KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
-                requireUnchangedBytes(VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+                SERIALIZERS.forEach(this::requireUnchangedBytes);
             } else {
                 addDefaults(leaseIfOwn);
                 var unused = new ProducerConfig(values);
@@ -70,8 +75,26 @@ public final class ProducerSettings {
     }
 
     /** For a producer that the application has opened. */
-    static ProducerSettings ofApplication(Map<?, ?> given, @Nullable String topic) {
-        return new ProducerSettings(given, topic, null);
+    static ProducerSettings ofApplication(Producer<?, ?> producer, Map<?, ?> given, @Nullable String topic) {
+        Map<String, Object> settings = copy(given);
+        Map<String, Object> actual = actualSettings(producer);
+        SERIALIZERS.forEach((key, right) -> {
+            if (right.equals(actual.get(key))) { // an argument of the constructor wins over the settings
+                settings.put(key, right);
+            }
+        });
+        return new ProducerSettings(settings, topic, null);
+    }
+
+    /** Kafka has no method for this. Empty if they cannot be read, as behind a wrapper. */
+    private static Map<String, Object> actualSettings(Producer<?, ?> producer) {
+        try {
+            Field config = KafkaProducer.class.getDeclaredField("producerConfig");
+            config.setAccessible(true);
+            return ((ProducerConfig) config.get(producer)).originals();
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return Map.of();
+        }
     }
 
     /** For a producer that Coordkit opens. */
@@ -80,7 +103,7 @@ public final class ProducerSettings {
     }
 
     /** Copies the settings of another producer. Its id gets an ending, because equal ids would clash in JMX. */
-    public static Map<String, Object> copyForOutbox(Map<?, ?> settings, String ending) {
+    static Map<String, Object> copyForOutbox(Map<?, ?> settings, String ending) {
         Map<String, Object> copy = copy(settings);
         copy.computeIfPresent(CLIENT_ID_CONFIG, (key, id) -> id + "-outbox" + ending);
         return copy;
@@ -129,8 +152,7 @@ public final class ProducerSettings {
     }
 
     private void addDefaults(Duration lease) {
-        values.put(KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class);
-        values.put(VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        values.putAll(SERIALIZERS);
         // With Kafka's defaults, a missing topic shows only after a minute, and the largest message does not fit.
         values.putIfAbsent(MAX_BLOCK_MS_CONFIG, 5_000);
         values.putIfAbsent(MAX_REQUEST_SIZE_CONFIG, 2 * Message.MAX_BYTES);

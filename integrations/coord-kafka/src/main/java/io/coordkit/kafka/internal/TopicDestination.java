@@ -16,27 +16,35 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Sends each message as a record, and passes on the producer's verdict. Thread-safe. */
-public final class TopicDestination implements AsyncDestination, DestinationProvider.Remote, ManagedDestination {
+public class TopicDestination implements AsyncDestination, ManagedDestination, AutoCloseable {
     private final ProducerSource producer;
     private final MessageToRecord records;
 
-    private TopicDestination(ProducerSource producer, MessageToRecord records) {
+    private TopicDestination(MessageToRecord records, ProducerSource producer) {
         this.producer = producer;
         this.records = Objects.requireNonNull(records, "records");
+    }
+
+    /** Only this kind counts as remote. It runs no function of the application, so the outbox leaves out the hook. */
+    static final class FromUri extends TopicDestination implements DestinationProvider.Remote {
+        FromUri(Supplier<Map<String, Object>> settings, String topic) {
+            super(KafkaRecords.toTopic(topic), new OwnProducer(settings, topic));
+        }
     }
 
     /** Uses the application's producer. The topic is only for error messages. */
     public static TopicDestination onProducer(
             Producer<String, byte[]> producer, Map<?, ?> settings, @Nullable String topic, MessageToRecord records) {
         Objects.requireNonNull(producer, "producer");
-        WatchedProducer watched = new WatchedProducer(producer, ProducerSettings.ofApplication(settings, topic));
-        return new TopicDestination(new ProducerSource.Given(watched), records);
+        WatchedProducer watched =
+                new WatchedProducer(producer, ProducerSettings.ofApplication(producer, settings, topic));
+        return new TopicDestination(records, new ProducerSource.Given(watched));
     }
 
-    /** Opens a producer at the first message. The topic is only for error messages. */
-    public static TopicDestination withOwnProducer(
-            Supplier<Map<String, Object>> settings, @Nullable String topic, MessageToRecord records) {
-        return new TopicDestination(new OwnProducer(settings, topic), records);
+    /** Opens a producer at the first message. */
+    public static TopicDestination withOwnProducer(Map<?, ?> settings, MessageToRecord records) {
+        Map<String, Object> copy = ProducerSettings.copyForOutbox(settings, "");
+        return new TopicDestination(records, new OwnProducer(() -> copy, null));
     }
 
     @Override
