@@ -9,7 +9,7 @@ import java.sql.SQLException;
  *
  * <p>The work runs on the caller's thread, with its tenant, user and trace, but in a transaction of its own. It is refused
  * if the data source leads the caller to another database than the log's. It runs on a thread of the coordinator if the log
- * is in embedded H2, or if {@code own-writes-as-caller} is false. See {@code docs/reference/your-code.md}.
+ * is in files of embedded H2, or if {@code own-writes-as-caller} is false. See {@code docs/reference/your-code.md}.
  *
  * <p>A statement is cancelled if it takes one minute. If the log's data source has a time limit of its own,
  * that limit applies instead. On MySQL, this is {@code socketTimeout} in the URL.

@@ -33,7 +33,7 @@ public final class HookRunner {
         return IS_IN_HOOK.get();
     }
 
-    /** Call this only on the thread of a step. It may wait for the start of the application. */
+    /** Call this only on the thread of a step or of own writes. It may wait for the start of the application. */
     public boolean hasHook() {
         return hook.get().isPresent();
     }

@@ -320,8 +320,8 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public boolean readsSessionVariables(Statements sql) throws SQLException {
-        return sql.one(row -> row.getBoolean(1), "SELECT EXISTS (SELECT 1 FROM INFORMATION_SCHEMA.TRIGGERS)");
+    public List<String> sessionReads(Statements sql) throws SQLException {
+        return sql.list(row -> "SESSION_ID()", "SELECT DISTINCT 1 FROM INFORMATION_SCHEMA.TRIGGERS");
     }
 
     @Override

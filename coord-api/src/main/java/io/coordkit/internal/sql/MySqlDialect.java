@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,6 +47,7 @@ enum MySqlDialect implements Dialect {
     private static final String OF_TABLE = " WHERE table_schema = ? AND table_name IN (?, ?)";
     private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final int LOCK_TABLE_FULL = 1206;
+    private static final Pattern VARIABLE = Pattern.compile("@([\\w.$]*)");
     private static final int DEADLOCK = 1213;
     private static final int RECORD_CHANGED = 1020;
     private static final int NO_SUCH_SAVEPOINT = 1305;
@@ -506,12 +508,18 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public boolean readsSessionVariables(Statements sql) throws SQLException {
-        return sql.one(
-                row -> row.getBoolean(1),
-                "SELECT EXISTS (SELECT 1 FROM information_schema.triggers WHERE trigger_schema = DATABASE()"
-                        + " AND action_statement LIKE '%@%') OR EXISTS (SELECT 1 FROM information_schema.routines"
-                        + " WHERE routine_schema = DATABASE() AND COALESCE(routine_definition, '@') LIKE '%@%')");
+    public List<String> sessionReads(Statements sql) throws SQLException {
+        List<String> definitions = sql.list(
+                row -> Objects.requireNonNullElse(row.getString(1), "@"), // the code is hidden from this user
+                "SELECT action_statement FROM information_schema.triggers WHERE trigger_schema = DATABASE()"
+                        + " AND action_statement LIKE '%@%'"
+                        + " UNION ALL SELECT routine_definition FROM information_schema.routines"
+                        + " WHERE routine_schema = DATABASE() AND COALESCE(routine_definition, '@') LIKE '%@%'");
+        return definitions.stream()
+                .flatMap(code -> VARIABLE.matcher(code).results())
+                .map(found -> found.group(1).isEmpty() ? "CONNECTION_ID()" : found.group())
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.tcc.TccCoordinator;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -31,6 +32,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ import javax.sql.DataSource;
 import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,12 +92,13 @@ class OwnWritesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, true, true", "false, false, false", "true, true, false"})
-    void thread_isTheCallers_exceptBySettingOrOnEmbeddedH2(boolean isH2, String setting, boolean isCaller)
-            throws InterruptedException {
-        String url = isH2
-                ? "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0"
-                : Server.POSTGRESQL.create();
+    @CsvSource({"server, true, true", "server, false, false", "mem, true, true", "file, true, false"})
+    void thread_isTheCallers_exceptBySettingOrOnFilesOfH2(
+            String place, String setting, boolean isCaller, @TempDir Path files) throws InterruptedException {
+        String url = place.equals("server")
+                ? Server.POSTGRESQL.create()
+                : "jdbc:h2:" + place + ":" + files.resolve("log") + ";WRITE_DELAY=0"
+                        + (place.equals("mem") ? ";DB_CLOSE_DELAY=-1" : "");
         Thread caller = Thread.currentThread();
         List<Boolean> seen = new CopyOnWriteArrayList<>();
         LocalWork<String> writes = (connection, order) -> seen.add(caller.equals(Thread.currentThread()));
@@ -150,6 +154,10 @@ class OwnWritesTest {
         try (Shop shop = shop(stack, server, DelegatingDataSource::new, Map.of())) {
             if (stack == Stack.JDBC && server == Server.POSTGRESQL) {
                 shop.outside.execute(NORTH); // only the caller's connection shows that this schema is not in use
+                shop.outside.execute("CREATE TABLE audit (clerk TEXT DEFAULT current_user);"
+                        + " CREATE POLICY own ON audit USING (clerk = current_setting('app.clerk'))");
+            } else if (stack == Stack.JDBC) {
+                shop.outside.execute("CREATE TRIGGER audit BEFORE INSERT ON sale FOR EACH ROW SET NEW.tenant = @clerk");
             }
             crowd(shop, sale -> {
                 if (stack == Stack.PLAIN) {
@@ -247,21 +255,71 @@ class OwnWritesTest {
         }
     }
 
+    /** Nothing in this database shows that it has tenants. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void applicationWithAHook_getsNoUnpreparedConnection(boolean autoCommit) throws SQLException {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(Server.POSTGRESQL.create());
+            pool.setMaximumPoolSize(6);
+            pool.setAutoCommit(autoCommit);
+            DataSource source = Tenancy.preparing("SET app.tenant = %s").apply(pool);
+            try (Coordkit kit = Coordkit.on(source)
+                    .name("shop")
+                    .hook((call, work) -> work.run())
+                    .open()) {
+                Tcc tcc = kit.tcc();
+                List<Connection> held = new ArrayList<>();
+                while (autoCommit && held.size() < 4) { // two are spare
+                    held.add(pool.getConnection());
+                }
+                CompletableFuture.delayedExecutor(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        .execute(() -> held.forEach(JdbcUtils::closeConnection));
+                List<String> tenants = new ArrayList<>();
+                Inbox.Action writes = connection ->
+                        tenants.add(Statements.on(connection).one(row -> row.getString(1), "SHOW app.tenant"));
+
+                Throwable failure = Tenancy.as(
+                        "north", () -> run(tcc, Shop.PATIENCE, writes).orElseThrow());
+
+                assertThat(tenants).isEqualTo(autoCommit ? List.of("north") : List.of());
+                if (autoCommit) {
+                    assertThat(failure).isNull();
+                } else {
+                    assertThat(failure).hasMessageContaining("auto-commit mode");
+                }
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void signsOfTenants_areFoundOnMariaDbAndH2(boolean isH2) throws SQLException {
         try (Connection connection = DriverManager.getConnection(isH2 ? "jdbc:h2:mem:" : Server.MARIADB.create())) {
             Statements sql = Statements.on(connection);
-            assertThat(sql.dialect().readsSessionVariables(sql)).isFalse();
+            assertThat(sql.dialect().sessionReads(sql)).isEmpty();
             if (isH2) {
                 assertThat(sql.dialect().hasOtherSchemas(sql)).isFalse();
                 sql.execute("CREATE SCHEMA north; CREATE TABLE north.sale (id INT)");
             } else {
                 sql.execute("CREATE TRIGGER audit BEFORE INSERT ON account FOR EACH ROW SET NEW.id = @clerk");
-                assertThat(sql.dialect().readsSessionVariables(sql)).isTrue();
+                assertThat(sql.dialect().sessionReads(sql)).containsExactly("@clerk");
                 Server.MARIADB.create();
             }
             assertThat(sql.dialect().hasOtherSchemas(sql)).isTrue();
+        }
+    }
+
+    @Test
+    void valuesOfTheSession_areFoundInPoliciesAndFunctions() throws SQLException {
+        try (Connection connection = DriverManager.getConnection(Server.POSTGRESQL.create())) {
+            Statements sql = Statements.on(connection);
+            sql.execute("CREATE POLICY own ON account USING (id = current_setting('app.tenant', true))");
+            sql.execute("CREATE FUNCTION setting(name TEXT) RETURNS TEXT RETURN current_setting('app.' || name)");
+
+            assertThat(sql.dialect().sessionReads(sql))
+                    .containsExactlyInAnyOrder(
+                            "current_user", "current_setting('app.tenant', true)", "pg_backend_pid()");
         }
     }
 

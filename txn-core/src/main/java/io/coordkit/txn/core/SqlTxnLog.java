@@ -121,7 +121,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             return new SqlTxnLog(
                     new SqlLogAccess(
-                            new LogDatabase(client, !EmbeddedFiles.isInProcess(url) && !client.hasUnseenJta()),
+                            new LogDatabase(client, !EmbeddedFiles.mayBeOpenHere(url) && !client.hasUnseenJta()),
                             log,
                             hasFacts,
                             new LogTable(dialect, log, hasFacts, dialect.currentRole(session)),

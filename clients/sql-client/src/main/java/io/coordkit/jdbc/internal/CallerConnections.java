@@ -1,18 +1,19 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
  * Borrows the connections for one call on the application's thread. A wrapper around the pool may prepare them for that
- * thread's tenant, so the thread asks the data source itself. There are two exceptions.
+ * thread's tenant, so the thread asks the data source itself. There are two exceptions. Neither applies to an
+ * application with a hook, which has said that its threads have tenants or users.
  *
  * <p><b>The pool is exhausted.</b> Callers may hold all its connections, so waiting could be a deadlock. But the wrapper
  * has not prepared the spare connection for this caller. The call uses it only if the database shows no sign that this
@@ -31,6 +32,7 @@ public final class CallerConnections {
     private final ConnectionBorrower connections;
     private final StatementTimeouts limits;
     private final ApplicationFramework.Suspension caller;
+    private final boolean hasHook;
     private final CallerDeadline deadline;
 
     /** The call has not begun, because its writes would go to the wrong tables. */
@@ -58,11 +60,13 @@ public final class CallerConnections {
             ConnectionBorrower connections,
             StatementTimeouts limits,
             ApplicationFramework.Suspension caller,
+            boolean hasHook,
             Duration limit) {
         this.executor = executor;
         this.connections = connections;
         this.limits = limits;
         this.caller = caller;
+        this.hasHook = hasHook;
         this.deadline = new CallerDeadline(limit, session -> session.abort(connections.threads(), executor));
     }
 
@@ -89,7 +93,7 @@ public final class CallerConnections {
     /** Whether the pool is exhausted, and the spare connection can replace one that is prepared for the caller. */
     public boolean needsSpareConnection() throws SQLException {
         relievePool();
-        return isOnlySpareLeft() && executor.once(spareFits());
+        return !hasHook && isOnlySpareLeft() && executor.once(spareFits());
     }
 
     private void relievePool() {
@@ -108,6 +112,11 @@ public final class CallerConnections {
     }
 
     private SqlSession openBehindWrapper() throws SQLException {
+        if (hasHook) {
+            caller.returnIdleConnections();
+            return apartFromCaller(connections.fromSource());
+        }
+
         if (!isOnlySpareLeft() || caller.connection().isEmpty()) {
             long began = System.nanoTime();
             Optional<ConnectionLoan> prepared = deadline.borrowUnless(
@@ -123,15 +132,34 @@ public final class CallerConnections {
 
     /** A connection that the caller holds shows what the wrapper would do. Without one, only the database can tell. */
     private SqlExecutor.Work<Boolean> spareFits() throws SQLException {
-        if (HookRunner.isInHook()) {
-            return spare -> false;
+        if (caller.connection().isEmpty()) {
+            return spare -> isRoutedToSamePool()
+                    && !spare.dialect().hasOtherSchemas(spare)
+                    && spare.dialect().sessionReads(spare).isEmpty();
         }
-        Optional<Connection> held = caller.connection();
-        Target wanted = held.isPresent() ? Target.of(Statements.on(held.get())) : null;
-        return spare -> (wanted == null
-                        ? isRoutedToSamePool() && !spare.dialect().hasOtherSchemas(spare)
-                        : wanted.equals(Target.of(spare)))
-                && !spare.dialect().readsSessionVariables(spare);
+
+        Statements held = Statements.on(caller.connection().orElseThrow());
+        Target wanted = Target.of(held);
+        return spare -> {
+            if (!wanted.equals(Target.of(spare))) {
+                return false;
+            }
+            List<String> reads = spare.dialect().sessionReads(spare);
+            return reads.isEmpty() || values(held, reads).equals(values(spare, reads));
+        };
+    }
+
+    /** On PostgreSQL, a variable without a value is null at first, and empty after its first use. */
+    private static List<String> values(Statements sql, List<String> expressions) throws SQLException {
+        return sql.one(
+                row -> {
+                    List<String> values = new ArrayList<>();
+                    for (int column = 1; column <= expressions.size(); column++) {
+                        values.add(Objects.requireNonNullElse(row.getString(column), ""));
+                    }
+                    return values;
+                },
+                "SELECT " + String.join(", ", expressions));
     }
 
     /** A router unwraps to the pool of this thread's tenant. */
@@ -156,10 +184,11 @@ public final class CallerConnections {
             return connections.prepare(prepared, limits);
         }
         prepared.close();
-        return openUnpreparedIf(other -> wanted.equals(Target.of(other)))
-                .orElseThrow(() -> new WrongTables(
-                        "the data source prepares its connections for the caller, and this one may belong to an open"
-                                + " transaction. Call run outside of a transaction, with a pool in auto-commit mode"));
+        Optional<SqlSession> apart =
+                hasHook ? Optional.empty() : openUnpreparedIf(other -> wanted.equals(Target.of(other)));
+        return apart.orElseThrow(() -> new WrongTables(
+                "the data source may prepare its connections for the caller, and this one may belong to an open"
+                        + " transaction. Call run outside of a transaction, with a pool in auto-commit mode"));
     }
 
     private Optional<SqlSession> openUnpreparedIf(SqlExecutor.Work<Boolean> condition) throws SQLException {

@@ -17,9 +17,9 @@ public final class EmbeddedFiles {
 
     private EmbeddedFiles() {}
 
-    /** Whether the database of this URL may run inside this process, in files or in memory. */
-    public static boolean isInProcess(String url) {
-        return url.matches("(?is)jdbc:h2:(?!tcp:|ssl:).*");
+    /** Whether the database of this URL may have its files open in this process. */
+    public static boolean mayBeOpenHere(String url) {
+        return url.matches("(?is)jdbc:h2:(?!mem:|tcp:|ssl:).*");
     }
 
     /** Whether a connection to this URL keeps other processes out of the database. */

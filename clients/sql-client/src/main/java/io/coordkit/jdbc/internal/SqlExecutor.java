@@ -131,8 +131,8 @@ public final class SqlExecutor {
     }
 
     /** Returns the connections for one call that runs on this thread, and may wait for the database that long. */
-    public CallerConnections forCaller(ApplicationFramework.Suspension caller, Duration limit) {
-        return new CallerConnections(this, connections, limits, caller, limit);
+    public CallerConnections forCaller(ApplicationFramework.Suspension caller, boolean hasHook, Duration limit) {
+        return new CallerConnections(this, connections, limits, caller, hasHook, limit);
     }
 
     /** Applies this executor's limits to a connection that a framework has borrowed. */

@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlClient;
@@ -88,10 +89,11 @@ public final class UserCodeRunner {
      * @param limit after this time, the call's connections are aborted
      */
     public <T> T asCaller(Duration limit, Function<CallerConnections, T> call) {
+        boolean hasHook = HookRunner.isInHook() || client.hook().hasHook();
         boolean wasInterrupted = Thread.interrupted();
         Runnable resume = UnmanagedTransactions.suspend();
         try (ApplicationFramework.Suspension suspended = framework.suspend(client.source())) {
-            CallerConnections caller = executor.forCaller(suspended, limit);
+            CallerConnections caller = executor.forCaller(suspended, hasHook, limit);
             return caller.inTime(() -> call.apply(caller));
         } finally {
             resume.run();

@@ -68,8 +68,8 @@ public final class LogDatabase {
     }
 
     /**
-     * Whether own writes may be {@link CallerWork}. An embedded database cannot abort a connection, and an interrupt of
-     * the caller would close its file. And without its manager, the caller's JTA transaction cannot be suspended.
+     * Whether own writes may be {@link CallerWork}. An interrupt of the caller would close the file of an embedded
+     * database. And without its manager, the caller's JTA transaction cannot be suspended.
      */
     public boolean acceptsCallers() {
         return acceptsCallers;
