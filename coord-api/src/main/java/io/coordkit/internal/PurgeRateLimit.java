@@ -37,11 +37,7 @@ public final class PurgeRateLimit {
 
     /** Records that this process adds a row. */
     public void rowAdded() {
-        rowsAdded(1);
-    }
-
-    public void rowsAdded(int rows) {
-        added.add(rows);
+        added.increment();
     }
 
     /**

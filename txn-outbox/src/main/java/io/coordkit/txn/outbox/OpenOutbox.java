@@ -124,7 +124,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         });
         parts.gate().markAwaited();
         if (key != null) {
-            cleanup.keys.rowsAdded(sql.rowsPerKey());
+            cleanup.keys.rowAdded();
         }
         MessageSender sender = senders.get(destination);
         if (sender != null) {

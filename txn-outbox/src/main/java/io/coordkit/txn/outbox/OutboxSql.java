@@ -98,11 +98,6 @@ abstract class OutboxSql {
     abstract void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row)
             throws SQLException;
 
-    /** How many rows a writer adds to the table of keys at most. */
-    int rowsPerKey() {
-        return 1;
-    }
-
     /** Is sent with each statement of a delivery. */
     StatementSetting forDeliveries() {
         return StatementSetting.NONE;
@@ -179,16 +174,8 @@ abstract class OutboxSql {
         }
     }
 
-    /**
-     * Without its index, a write would lock the rows of open transactions, and wait for them.
-     *
-     * <p>If the first writer of a key rolls back, its row vanishes. InnoDB then gives each waiting writer a lock on the gap
-     * between the neighbouring rows, which blocks all new keys in that gap. So a writer first inserts two close neighbours
-     * of its own. Their distance follows from its connection, so that it need not wait for those of another writer.
-     */
+    /** Without its index, a write would lock the rows of open transactions, and wait for them. */
     private static final class MySql extends OutboxSql {
-        private static final long FARTHEST = 1 << 24;
-
         private final String lockKey;
 
         MySql(OutboxTables tables) {
@@ -199,24 +186,14 @@ abstract class OutboxSql {
             String used = tables.isOnGalera()
                     ? now + " + (used_ms = " + now + ")"
                     : "GREATEST(used_ms, " + now + " DIV 5000 * 5000)";
-            String neighbour = " (1 + MOD(CAST(CONNECTION_ID() AS SIGNED), " + FARTHEST + ")), " + now + "), ";
-            lockKey = "INSERT INTO " + keys + " (key_hash, used_ms) VALUES (? -" + neighbour + "(? +" + neighbour
-                    + "(?, " + now + ") ON DUPLICATE KEY UPDATE used_ms = " + used;
+            lockKey = "INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"
+                    + " ON DUPLICATE KEY UPDATE used_ms = " + used;
         }
 
         @Override
         void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
-            sql.update(
-                    lockKey,
-                    Math.max(lock, Long.MIN_VALUE + FARTHEST),
-                    Math.min(lock, Long.MAX_VALUE - FARTHEST),
-                    lock);
+            sql.update(lockKey, lock);
             sql.update(insert.statement(), row);
-        }
-
-        @Override
-        int rowsPerKey() {
-            return 3;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.coordkit.txn.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.outbox.Outbox;
@@ -46,8 +47,9 @@ class OpenTransactionsTest {
         }
     }
 
+    /** The limit that the guide names. InnoDB gives the second user a lock on the gap where the first one's row was. */
     @Test
-    void secondUserOfANewKey_blocksNoOtherKey_afterTheFirstHasRolledBack() throws Exception {
+    void afterARollback_theSecondUserOfANewKey_delaysOtherNewKeysUntilItEnds() throws Exception {
         try (HikariDataSource pool = Database.pool(database().create(), any -> {});
                 Outbox outbox = SqlOutbox.builder(pool).open();
                 Connection first = pool.getConnection();
@@ -66,12 +68,15 @@ class OpenTransactionsTest {
             assertThat(waiting).succeedsWithin(PATIENCE);
 
             other.createStatement().execute("SET innodb_lock_wait_timeout = 1");
-            for (int i = 0; i < 20; i++) {
-                outbox.send(other, "mail", "other " + i, new byte[0]);
-            }
+            outbox.send(other, "mail", null, new byte[0]);
+            assertThatThrownBy(() -> outbox.send(other, "mail", "other", new byte[0]))
+                    .hasMessageContaining("Lock wait timeout");
+            other.rollback();
+            second.commit();
+            outbox.send(other, "mail", "other", new byte[0]);
             other.commit();
             assertThat(Database.run(pool, "SELECT COUNT(*) FROM coordkit_outbox"))
-                    .isEqualTo(20);
+                    .isEqualTo(2);
         }
     }
 
