@@ -71,11 +71,20 @@ record ConnectionLoan(Connection connection, @Nullable SpareConnection spare, in
         }
     }
 
+    /**
+     * HikariCP parks until a waiting thread has taken the connection. An interrupted virtual thread would spin there, and
+     * keep that thread from running.
+     */
     void close() {
+        boolean wasInterrupted = Thread.interrupted();
         try {
             connection.close();
         } catch (SQLException | RuntimeException e) { // drivers and pools throw both
             log.debug("A connection could not be closed", e);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

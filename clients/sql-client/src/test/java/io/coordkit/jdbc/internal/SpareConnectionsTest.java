@@ -171,6 +171,23 @@ class SpareConnectionsTest {
     }
 
     @Test
+    void interruptedThread_hidesItsInterruptFromThePool() {
+        List<Boolean> seenByPool = new ArrayList<>();
+        Connection ofPool = new DelegatingConnection<Connection>(null) {
+            @Override
+            public void close() {
+                seenByPool.add(Thread.currentThread().isInterrupted());
+            }
+        };
+
+        Thread.currentThread().interrupt();
+        new ConnectionLoan(ofPool, null, 0).giveBack();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(seenByPool).containsExactly(false);
+    }
+
+    @Test
     void closedPool_endsTheKeeper_alsoWithoutARelease() throws SQLException {
         var pool = TestDatabase.of(Kind.H2).tomcat(8);
         SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
