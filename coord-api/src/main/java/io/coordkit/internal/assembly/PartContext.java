@@ -5,6 +5,9 @@ import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.KeyPrefix;
 import io.coordkit.internal.StoreUse;
+import io.coordkit.internal.sql.Statements;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -81,6 +84,21 @@ public final class PartContext {
     /** The user's setting for pools whose size cannot be read; 0 if there is none. */
     public int poolSize() {
         return CommonSetting.POOL_SIZE.find(new PartSettings(service).all()).orElse(0);
+    }
+
+    /**
+     * Returns the schemas in which a part looks for its tables. On the kit's database, the first connection decides for all
+     * parts. A later one may still have the schema of its last tenant, as in Quarkus.
+     *
+     * @param sql a connection of the source
+     */
+    public List<String> searchPath(DataSource source, Statements sql) throws SQLException {
+        List<String> path = sql.dialect().searchPath(sql);
+        if (source != service.database || path.isEmpty()) {
+            return path;
+        }
+        String url = String.valueOf(sql.connection().getMetaData().getURL());
+        return service.searchPaths.computeIfAbsent(url, first -> path);
     }
 
     public ApplicationFramework framework() {

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public final class ServiceDescription {
 
     /** The store of all parts whose settings name none. If it is null, only parts with settings exist. */
     final @Nullable DataSource database;
+
+    /** The schemas of the first connection of {@link #database}, by its URL. */
+    final Map<String, List<String>> searchPaths = new ConcurrentHashMap<>();
 
     /** The keys lack {@link #PREFIX}. */
     final Map<String, Object> values = new TreeMap<>();

@@ -45,14 +45,18 @@ public final class TableCatalog {
      * @throws ConfigurationException if there is no such schema
      */
     public static TableCatalog of(Statements sql, Optional<String> schema) throws SQLException {
-        List<String> schemas = schema.isPresent()
-                ? List.of(stored(sql, schema.get()))
-                : sql.dialect().searchPath(sql);
+        return schema.isPresent()
+                ? new TableCatalog(sql.dialect(), List.of(stored(sql, schema.get())), true, IfMissing.CREATE)
+                : onPath(sql.dialect(), sql.dialect().searchPath(sql));
+    }
+
+    /** As {@link #of} without a setting, for a connection with this search path. */
+    public static TableCatalog onPath(Dialect dialect, List<String> schemas) {
         if (schemas.isEmpty()) {
             throw new ConfigurationException("The connection has no schema for Coordkit's tables. Create the schema,"
                     + " and name it in the setting schema, in the URL, or in the account's search_path");
         }
-        return new TableCatalog(sql.dialect(), schemas, schema.isPresent(), IfMissing.CREATE);
+        return new TableCatalog(dialect, schemas, false, IfMissing.CREATE);
     }
 
     /** Returns the name as the database stores it: as it is written, or else as SQL reads it without quotes. */

@@ -133,6 +133,37 @@ class JtaTest {
         }
     }
 
+    /** Quarkus returns connections with the schema of their last tenant. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void partThatOpensLate_ignoresTheSchemaThatATenantHasLeft(boolean hasManager) throws Exception {
+        String tag = "late" + hasManager;
+        long earlier;
+        try (Coordkit first = Coordkit.on(shop.source).open()) {
+            earlier = first.ids(tag).next();
+        }
+        shop.outside.execute("CREATE SCHEMA " + tag);
+        try (AgroalDataSource pool = JtaApplication.pool(url, false);
+                Coordkit kit = Coordkit.on(hasManager ? Jta.dataSource(pool, MANAGER) : pool)
+                        .open()) {
+            List<Connection> held = new ArrayList<>();
+            while (pool.getMetrics().activeCount() < 20) {
+                held.add(pool.getConnection());
+            }
+            for (Connection each : held) {
+                each.setSchema(tag);
+                each.close();
+            }
+
+            assertThat(kit.ids(tag).next()).isGreaterThan(earlier);
+            kit.locks().mutex(tag).acquire(Shop.PATIENCE).close();
+            assertThat(kit.sagas().find(tag)).isEmpty();
+            assertThat(kit.inbox(tag).once("1", connection -> {})).isTrue();
+        }
+        assertThat(shop.outside.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = ?", tag))
+                .isEmpty();
+    }
+
     @Test
     void blockedOwnWrites_endAtTheLimit_andTheCallersTransactionContinues() throws SQLException {
         String mine = shop.account();

@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
 import io.coordkit.time.Uninterruptibly;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,20 @@ public final class KitSpares implements PoolReserve {
                     && SpareConnections.mostOf(pool.size()) >= SqlExecutor.Use.values().length) {
                 SpareConnections.join(client, pool, SqlExecutor.Use.USER_CODE).ifPresent(kept::add);
             }
+            if (pool.joinsJta()) {
+                readSearchPath(client, context);
+            }
         });
         return kept;
+    }
+
+    /** Quarkus leaves the schemas of tenants on such a pool's connections, so the first use of a part would be too late. */
+    private static void readSearchPath(ConnectionBorrower client, PartContext context) {
+        try {
+            new SqlExecutor(client, "The database", SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+                    .once(session -> context.searchPath(client.source(), session));
+        } catch (SQLException | RuntimeException e) { // the first part that needs the database reports this
+            LoggerFactory.getLogger(KitSpares.class).debug("The kit starts without knowing its schema", e);
+        }
     }
 }

@@ -108,7 +108,10 @@ public final class SqlClient {
             sameDatabase.add(url);
             String place = JdbcUrl.place(url);
             session.dialect().requireDurable(session, place, log::warn);
-            TableCatalog tables = TableCatalog.of(session, schema.isPresent() ? schema : lostSchema(session));
+            Optional<String> chosen = schema.isPresent() ? schema : lostSchema(session);
+            TableCatalog tables = chosen.isPresent()
+                    ? TableCatalog.of(session, chosen)
+                    : TableCatalog.onPath(session.dialect(), part.searchPath(source(), session));
             T result = start.run(session, tables);
             part.usesTables(url, tables.names());
             return result;
