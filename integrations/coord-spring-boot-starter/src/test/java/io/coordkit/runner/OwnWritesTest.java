@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.Patiently;
@@ -44,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -170,7 +175,11 @@ class OwnWritesTest {
     }
 
     @Test
-    void callersThatHoldAPoolWithUnknownLoad_doNotDeadlock() {
+    void callersThatHoldAPoolWithUnknownLoad_doNotDeadlock_andAreWarned() {
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        Logger log = (Logger) LoggerFactory.getLogger(CallerConnections.class);
+        logged.start();
+        log.addAppender(logged);
         UnaryOperator<DataSource> opaque = pool -> new DelegatingDataSource(pool) {
             @Override
             public boolean isWrapperFor(Class<?> type) {
@@ -181,7 +190,10 @@ class OwnWritesTest {
             crowd(
                     shop,
                     sale -> new JdbcTemplate(shop.source).query("SELECT 1", (RowCallbackHandler) row -> sale.run()));
+        } finally {
+            log.detachAppender(logged);
         }
+        assertThat(logged.list).singleElement().asString().contains("define a StepHook");
     }
 
     @Test

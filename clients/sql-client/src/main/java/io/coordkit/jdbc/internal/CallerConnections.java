@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Borrows the connections for one call on the application's thread. A wrapper around the pool may prepare them for that
@@ -27,6 +29,8 @@ import java.util.function.Supplier;
 public final class CallerConnections {
     /** A pool that gives no connection for this long may be blocked, and not only busy. */
     private static final Duration STALL = Duration.ofMillis(500);
+
+    private static final Logger log = LoggerFactory.getLogger(CallerConnections.class);
 
     private final SqlExecutor executor;
     private final ConnectionBorrower connections;
@@ -196,6 +200,11 @@ public final class CallerConnections {
         boolean fits = false;
         try {
             fits = SqlExecutor.run(session, condition);
+            if (fits && executor.unpreparedWarnings.tryPass()) {
+                log.warn("Own writes use a connection that the data source has not prepared for their caller, because"
+                        + " the pool is exhausted or has auto-commit off. That is harmless unless your wrapper of the"
+                        + " pool sets a tenant or user. If it does, check the written rows, and define a StepHook");
+            }
             return fits ? Optional.of(session) : Optional.empty();
         } finally {
             if (!fits) {

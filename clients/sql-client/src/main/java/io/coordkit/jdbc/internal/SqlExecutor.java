@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.Throttle;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -50,6 +51,9 @@ public final class SqlExecutor {
 
     /** @param isExchanged whether a {@link SpareKeeper} fills the place */
     private record Reserved(SpareConnection spare, Runnable release, boolean isExchanged) {}
+
+    /** Limits the warnings of {@link CallerConnections}. */
+    final Throttle unpreparedWarnings = new Throttle(Duration.ofHours(1), System::nanoTime);
 
     private final ConnectionBorrower connections;
     private final String database;
