@@ -396,6 +396,31 @@ class OwnWritesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void wrappedPoolWithoutAutoCommit_keepsTheSchemaOfTheTenant(boolean hasFailedTransaction) throws SQLException {
+        UnaryOperator<DataSource> manual =
+                pool -> new DelegatingDataSource(
+                        Tenancy.preparing("SET search_path = %s, public").apply(pool)) {
+                    @Override
+                    public Connection getConnection() throws SQLException {
+                        Connection connection = super.getConnection();
+                        connection.setAutoCommit(false);
+                        if (hasFailedTransaction && "north".equals(Tenancy.TENANT.get())) {
+                            assertThatThrownBy(
+                                            () -> connection.createStatement().execute("SELECT 1 / 0"))
+                                    .isInstanceOf(SQLException.class);
+                        }
+                        return connection;
+                    }
+                };
+        try (Shop shop = shop(Stack.PLAIN, manual)) {
+            shop.outside.execute(NORTH);
+            assertThat(Tenancy.as("north", () -> sell(shop))).isNull();
+            assertThat(sales(shop)).containsExactly("north");
+        }
+    }
+
     private static void commitAndFail(Shop shop) {
         Cell cell = new Cell(shop, Place.OWN_WRITES);
         cell.assertCommits(1, connection -> {});

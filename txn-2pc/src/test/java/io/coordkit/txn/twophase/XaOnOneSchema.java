@@ -25,20 +25,26 @@ record XaOnOneSchema(Surroundings surroundings) {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final int EACH = 20;
 
+    /** Enough to meet each state in which a careless pool hands out its connections. */
+    private static final int ORDERS = 14;
+
     @InSurroundings
     void branchAndOwnWrites_areCommittedWithTheDecision() throws InterruptedException {
         surroundings.execute("CREATE TABLE item (id VARCHAR(64))");
         try (TwoPhase coordinator =
                 surroundings.open(pool -> coordinator(SqlTxnLog.using(pool)).open())) {
-            Outcome<String> outcome = coordinator
-                    .begin("order-" + UUID.randomUUID())
-                    .timeout(MAX_WAIT)
-                    .awaitPhase2(MAX_WAIT)
-                    .run(
-                            tx -> insert(tx.connection("shop"), "branch"),
-                            (connection, value) -> insert(connection, "own"));
-            assertThat(outcome).isInstanceOf(Outcome.Committed.class);
-            assertThat(surroundings.query("SELECT id FROM item")).containsExactlyInAnyOrder("branch", "own");
+            for (int i = 0; i < ORDERS; i++) {
+                Outcome<String> outcome = coordinator
+                        .begin("order-" + UUID.randomUUID())
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
+                        .run(
+                                tx -> insert(tx.connection("shop"), "branch"),
+                                (connection, value) -> insert(connection, "own"));
+                assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+                assertThat(surroundings.query("SELECT id FROM item")).containsExactlyInAnyOrder("branch", "own");
+                surroundings.execute("DELETE FROM item");
+            }
         }
     }
 

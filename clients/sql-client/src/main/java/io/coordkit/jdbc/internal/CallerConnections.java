@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * matters. Otherwise the spare connection goes to the pool, where the wrapper can prepare it.
  *
  * <p><b>The connection may be that of the caller's transaction,</b> which no framework has suspended. Another thread then
- * borrows a connection, which must lead to the same tables.
+ * borrows a connection, which must lead to the same tables. If it does not, the call needs a proof that the data
+ * source shares no connection.
  *
  * <p>Not thread-safe.
  */
@@ -30,6 +31,7 @@ public final class CallerConnections {
     /** A pool that gives no connection for this long may be blocked, and not only busy. */
     private static final Duration STALL = Duration.ofMillis(500);
 
+    private static final String FAILED_TRANSACTION = "25P02";
     private static final Logger log = LoggerFactory.getLogger(CallerConnections.class);
 
     private final SqlExecutor executor;
@@ -176,23 +178,66 @@ public final class CallerConnections {
     }
 
     private SqlSession apartFromCaller(ConnectionLoan prepared) throws SQLException {
-        Target wanted;
+        boolean isFree;
+        Optional<Target> wanted;
         try {
-            boolean isFree = caller.isComplete() || prepared.connection().getAutoCommit();
-            wanted = isFree ? null : Target.of(Statements.on(prepared.connection()));
+            isFree = caller.isComplete() || prepared.connection().getAutoCommit();
+            wanted = isFree || hasHook ? Optional.empty() : targetOf(prepared);
         } catch (SQLException | RuntimeException e) {
             prepared.close();
             throw e;
         }
-        if (wanted == null) {
+        if (isFree) {
             return connections.prepare(prepared, limits);
         }
         prepared.close();
-        Optional<SqlSession> apart =
-                hasHook ? Optional.empty() : openUnpreparedIf(other -> wanted.equals(Target.of(other)));
+        Optional<SqlSession> apart = wanted.isEmpty()
+                ? Optional.empty()
+                : openUnpreparedIf(other -> wanted.get().equals(Target.of(other)));
+        if (apart.isEmpty() && !hasHook) {
+            apart = openUnlessShared();
+        }
         return apart.orElseThrow(() -> new WrongTables(
                 "the data source may prepare its connections for the caller, and this one may belong to an open"
                         + " transaction. Call run outside of a transaction, with a pool in auto-commit mode"));
+    }
+
+    /** Empty if the connection's last user has left a failed transaction. */
+    private static Optional<Target> targetOf(ConnectionLoan loan) throws SQLException {
+        try {
+            return Optional.of(Target.of(Statements.on(loan.connection())));
+        } catch (SQLException e) {
+            if (FAILED_TRANSACTION.equals(e.getSQLState())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * A data source that shares the connection of a transaction returns it a second time, and at once. This is the last
+     * resort, because it is slow on a busy pool.
+     */
+    private Optional<SqlSession> openUnlessShared() throws SQLException {
+        ConnectionLoan first = connections.fromSource();
+        boolean isOwn = false;
+        try {
+            long began = System.nanoTime();
+            Optional<ConnectionLoan> second =
+                    deadline.borrowUnless(() -> System.nanoTime() - began > STALL.toNanos(), connections::fromSource);
+            try {
+                isOwn = second.isEmpty()
+                        || DriverConnection.areDifferent(
+                                first.connection(), second.get().connection());
+            } finally {
+                second.ifPresent(ConnectionLoan::close);
+            }
+        } finally {
+            if (!isOwn) {
+                first.close();
+            }
+        }
+        return isOwn ? Optional.of(connections.prepare(first, limits)) : Optional.empty();
     }
 
     private Optional<SqlSession> openUnpreparedIf(SqlExecutor.Work<Boolean> condition) throws SQLException {

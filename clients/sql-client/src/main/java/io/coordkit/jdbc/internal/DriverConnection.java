@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,18 @@ public final class DriverConnection {
         } catch (SQLException | RuntimeException e) { // drivers and pools throw both
             log.trace("A connection could not be aborted", e);
         }
+    }
+
+    /** False also if a wrapper hides the driver's connections, or the driver is unknown. */
+    static boolean areDifferent(Connection one, Connection other) throws SQLException {
+        for (String type : DRIVERS) {
+            Optional<DriverTypes.Unwrapped> first = DriverTypes.unwrap(innermost(one), type);
+            Optional<DriverTypes.Unwrapped> second = DriverTypes.unwrap(innermost(other), type);
+            if (first.isPresent() && second.isPresent()) {
+                return first.get().target() != second.get().target();
+            }
+        }
+        return false;
     }
 
     private static Connection innermost(Connection ofPool) {
