@@ -8,10 +8,12 @@ import io.coordkit.samples.proto.OrderServiceGrpc;
 import io.coordkit.samples.proto.OrderState;
 import io.coordkit.samples.proto.PlaceOrderReply;
 import io.coordkit.samples.proto.PlaceOrderRequest;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
@@ -82,11 +84,24 @@ class SeveralClientsTest {
         }
     }
 
+    /** Tries that time out in a cold process open the circuit breaker. It then admits only one call, which closes it. */
+    private static void awaitClosedBreaker(OrderServiceGrpc.OrderServiceBlockingStub orders) {
+        Patiently.await("a closed circuit breaker", DRAIN, () -> {
+            try {
+                return orders.placeOrder(request("KEY-0", "SKU-010", 1)).getState() == OrderState.ORDER_CONFIRMED;
+            } catch (StatusRuntimeException e) {
+                assertThat(e).hasMessageContaining("the inventory service does not answer");
+                return false;
+            }
+        });
+    }
+
     /** Submits one order eight times at once, then with other content. There must be one order with one outcome. */
     private static void assertOrderNumberIsTheKey(int port) throws Exception {
         ManagedChannel channel = channel(port);
         try {
             OrderServiceGrpc.OrderServiceBlockingStub orders = OrderServiceGrpc.newBlockingStub(channel);
+            awaitClosedBreaker(orders);
             PlaceOrderRequest request = request("KEY-1", "SKU-010", 1);
             List<Callable<PlaceOrderReply>> calls = Collections.nCopies(8, () -> orders.placeOrder(request));
             List<PlaceOrderReply> replies = atOnce(calls);
