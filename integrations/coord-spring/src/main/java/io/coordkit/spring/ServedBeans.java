@@ -33,7 +33,6 @@ record ServedBeans(BeanFactory beans, Binder properties) {
     Map<String, Destination> destinations() {
         CallTraces traces = new CallTraces(CallTraces.DELIVERY, beans);
 
-        HookRunner hook = HookBean.runner(beans);
         Map<String, Destination> served = new TreeMap<>();
         for (String name :
                 properties.bind(DESTINATIONS, Bindable.listOf(String.class)).orElseGet(List::of)) {
@@ -42,6 +41,7 @@ record ServedBeans(BeanFactory beans, Binder properties) {
                         + "', but no bean of type Destination has that name. Correct the property");
             }
             ApplicationWork work = beans.getBean(ApplicationWork.class);
+            HookRunner hook = HookBean.runner(beans);
             ApplicationFramework.onClassPath()
                     .requireSynchronous("Destination '" + name + "'", destination, Destination.class);
             served.put(
