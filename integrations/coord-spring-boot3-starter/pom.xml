@@ -312,6 +312,39 @@
 
   <profiles>
     <profile>
+      <!-- These long tests run with Spring Boot 4. Only make soak repeats them here. -->
+      <id>fewer-repetitions</id>
+      <activation>
+        <property>
+          <name>!coordkit.full</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <!-- Surefire's default, which this list replaces. -->
+                <exclude>**/*$*</exclude>
+                <exclude>io/coordkit/entities/EntityIdsTest.java</exclude>
+                <exclude>io/coordkit/participants/JpaPostgreSqlGuardTest.java</exclude>
+                <exclude>io/coordkit/participants/MyBatisMariaDbGuardTest.java</exclude>
+                <exclude>io/coordkit/participants/RefusedValuesTest.java</exclude>
+                <exclude>io/coordkit/runner/OwnWritesTest.java</exclude>
+                <exclude>io/coordkit/runner/RunnerSurroundingsTest.java</exclude>
+                <exclude>io/coordkit/runner/SameAsTransactionalTest.java</exclude>
+                <exclude>io/coordkit/spring/DefaultPoolTest.java</exclude>
+                <exclude>io/coordkit/spring/RedisTopologiesTest.java</exclude>
+                <exclude>io/coordkit/tenants/HookBeanTest.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Only make soak compiles the tests of suspend functions a second time. -->
       <id>kotlin-tests</id>
       <activation>

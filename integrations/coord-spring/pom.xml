@@ -46,6 +46,17 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
+      <artifactId>coord-console</artifactId>
+      <exclusions>
+        <!-- The actuator's endpoint needs only the console's views. An application keeps its own Jackson. -->
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-core</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
       <artifactId>coord-hibernate</artifactId>
     </dependency>
     <dependency>
@@ -80,11 +91,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.coordkit</groupId>
-      <artifactId>coord-console</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -125,6 +125,24 @@ class ExamplesTest {
     }
 
     @Test
+    void paymentWebhook() throws Throwable {
+        List<String> lines = printedBy(() -> PaymentWebhook.main(new String[0]));
+        String refund = "Refunded Payment[id=payment-3, order=order-3, cents=1500]";
+        assertThat(lines).containsOnlyOnce(refund);
+        assertThat(lines)
+                .filteredOn(line -> !line.equals(refund))
+                .containsExactly(
+                        "The webhook of payment-1 got 200",
+                        "The webhook of payment-1 got 200",
+                        "The webhook of payment-3 got 200",
+                        "The webhook of payment-3 got 200",
+                        "order-1 is COMPLETED",
+                        "order-2 is COMPENSATED: The signal 'paid' has not come in time",
+                        "order-3 is COMPENSATED: The signal 'paid' has not come in time");
+        assertThat(PaymentWebhookTest.stock("jdbc:h2:mem:webhook")).isEqualTo("9 free, 0 reserved, 1 shipped");
+    }
+
+    @Test
     void invoices() throws Throwable {
         assertThat(printedBy(() -> Invoices.main(new String[0])))
                 .hasSize(6)

@@ -185,6 +185,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * Waits until all confirms, cancels, sagas and messages are done, also those that they start. This is for tests and
      * short programs: it reads the tables again and again, and a busy service is never idle. For the parts that this
      * kit has opened, it also waits for the work of other processes. It does not look into other services' databases.
+     * A saga that waits for a signal or for a later time counts as idle.
      *
      * @throws io.coordkit.txn.TxnException if work is still open after the limit. The message lists that work, with the
      *     last errors

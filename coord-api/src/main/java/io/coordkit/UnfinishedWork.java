@@ -3,12 +3,15 @@ package io.coordkit;
 import io.coordkit.internal.LogText;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.saga.SagaAdmin;
+import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.Sagas;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.internal.BranchAdmins;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -59,9 +62,7 @@ final class UnfinishedWork {
                         .forEach(
                                 txn -> open.add("transaction '" + txn.gid() + "' is " + txn.state() + why(txn.note())));
             } else if (part instanceof Sagas sagas) {
-                sagas.admin()
-                        .list(SagaQuery.open().limit(MOST_OF_A_KIND))
-                        .sagas()
+                busy(sagas.admin())
                         .forEach(saga -> open.add("saga '" + saga.id() + "' is " + saga.state()
                                 + saga.step()
                                         .map(step -> " at step '" + step + "'")
@@ -76,6 +77,31 @@ final class UnfinishedWork {
                 .forEach(branch -> open.add("participant '" + branch.participant() + "' has not ended its part of '"
                         + branch.gid() + "'" + why(branch.lastError())));
         return open;
+    }
+
+    /** Returns the first open sagas that have more to do than to wait for a signal or a time. */
+    private static List<SagaDetails> busy(SagaAdmin admin) {
+        String next = "";
+        while (true) {
+            SagaAdmin.Page page = admin.list(SagaQuery.open().after(next));
+            List<SagaDetails> busy = page.sagas().stream()
+                    .filter(saga -> !isWaiting(saga))
+                    .limit(MOST_OF_A_KIND)
+                    .toList();
+            next = page.next();
+            if (!busy.isEmpty() || next.isEmpty()) {
+                return busy;
+            }
+        }
+    }
+
+    private static boolean isWaiting(SagaDetails saga) {
+        Instant now = saga.started().plus(saga.age());
+        return saga.waitsFor()
+                        .flatMap(SagaDetails.Wait::until)
+                        .filter(now::isBefore)
+                        .isPresent()
+                && saga.nextAttempt().filter(now::isBefore).isPresent();
     }
 
     private static String describe(OutboxAdmin admin, OutboxAdmin.Backlog backlog) {

@@ -22,6 +22,7 @@ import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnAbortedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
 import io.coordkit.txn.spi.UnreadableEntryException;
@@ -62,6 +63,7 @@ class CoordExceptionTest {
             Map.entry(
                     catchThrowableOfType(TxnAbortedException.class, new Outcome.Aborted<>("g1", "no")::orElseThrow),
                     REFUSED),
+            Map.entry(new CallFailedException("CONFIRM failed", new IOException("full")), OUTCOME_UNKNOWN),
             Map.entry(new OtherWorkException("g1", "in another database"), OUTCOME_UNKNOWN),
             Map.entry(new OutcomeUnknownException("g1", null), OUTCOME_UNKNOWN),
             Map.entry(new WorkFailedException("g1", new IOException("full")), REFUSED),

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.logging.LogManager;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
@@ -75,15 +76,31 @@ public final class Benchmarks {
             if (isNamed(chosen, "FullTables." + database)) {
                 show(tables, FullTables.measure(database)::print);
             }
+            if (isNamed(chosen, "WaitingTable." + database)) {
+                show(tables, WaitingTable.measure(database)::print);
+            }
             if (isNamed(chosen, "CostTable." + database)) {
                 show(tables, CostTable.measure(database)::print);
             }
         }
-        if (isNamed(chosen, "TwoPhaseTable")) {
-            show(tables, TwoPhaseTable.measure()::print);
+        List<Database> forTwoPhase = Stream.of(Database.values())
+                .filter(database -> isNamed(chosen, "TwoPhaseTable." + database))
+                .toList();
+        if (!forTwoPhase.isEmpty()) {
+            show(tables, TwoPhaseTable.measure(forTwoPhase)::print);
+        }
+        for (ReleaseLoad load : ReleaseLoad.values()) {
+            for (Database database : Database.values()) {
+                if (isNamed(chosen, "ReleaseTable." + load + "." + database)) {
+                    show(tables, ReleaseTable.measure(load, database)::print);
+                }
+            }
         }
         if (isNamed(chosen, "SagaTable")) {
             show(tables, SagaTable.measure()::print);
+        }
+        if (isNamed(chosen, "SignalTable")) {
+            show(tables, SignalTable.measure()::print);
         }
         if (isNamed(chosen, "MessageTable")) {
             show(tables, MessageTable.measure()::print);

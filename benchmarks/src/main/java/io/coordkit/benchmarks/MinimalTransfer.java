@@ -24,7 +24,7 @@ record MinimalTransfer(Bank bank, DataSource source) {
 
     private void transfer() throws SQLException {
         String gid = bank.newGid();
-        int[] accounts = {Bank.anyAccount(), Bank.anyAccount()};
+        int[] accounts = {bank.firstAccount(), Bank.anyAccount()};
         for (int branch = 0; branch < accounts.length; branch++) {
             step(TRIED, gid, branch, Bank.TRY, accounts[branch]);
         }

@@ -1,6 +1,7 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStatus;
@@ -67,8 +68,20 @@ final class SagaTransfer implements AutoCloseable {
     }
 
     SagaTransfer(Bank bank) {
+        this(bank, CoordObserver.NONE);
+    }
+
+    SagaTransfer(Bank bank, CoordObserver observer) {
         this.bank = bank;
-        this.sagas = SqlSagas.builder(bank.pool()).threads(THREADS).open().register(TRANSFER);
+        this.sagas = SqlSagas.builder(bank.pool())
+                .threads(THREADS)
+                .observer(observer)
+                .open()
+                .register(TRANSFER);
+    }
+
+    Sagas sagas() {
+        return sagas;
     }
 
     Workers workers() {

@@ -5,6 +5,7 @@ import io.coordkit.testkit.server.SqlServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,10 +21,10 @@ import java.util.Map;
 final class SeataTable {
     private SeataTable() {}
 
-    /** Takes three minutes. */
+    /** Takes six minutes. */
     static RateTable measure() throws Exception {
         return measure(
-                new RateTable("transfers per second over the network", TransferTable.ROUND), Duration.ofSeconds(50));
+                new RateTable("transfers per second over the network", TransferTable.ROUND), Duration.ofSeconds(150));
     }
 
     static RateTable measure(RateTable table, Duration warmUp) throws Exception {
@@ -34,12 +35,12 @@ final class SeataTable {
                 SeataServer server = SeataServer.start(directory, database.jdbcUrl("seata"));
                 SeataTransfer seata = new SeataTransfer(theirs, server);
                 GrpcLinks grpc = new GrpcLinks();
-                TccTransfer coordkit = new TccTransfer(ours, ours.pool(), TccTransfer.LEASE, grpc::link)) {
+                TccTransfer coordkit = new TccTransfer(ours, ours.pool(), TccTransfer.LEASE, grpc::link);
+                TccTransfer lists = ListTransfer.open(ours, grpc::link)) {
             Map<String, Workers> programs = RateTable.programs(coordkit.workers(), "Seata", seata.workers());
-            Rounds.warmUp(4, programs, warmUp.toNanos());
-            for (int threads : new int[] {1, 16, 64}) {
-                table.measure(Database.POSTGRESQL + ", threads: " + threads, threads, programs);
-            }
+            programs.put(ListTransfer.NAME, lists.workers());
+            TransferTable.warmUp(programs, warmUp);
+            TransferTable.measureLoads(table, Database.POSTGRESQL, List.of(ours, theirs), programs);
             ours.checkBalances();
             theirs.checkBalances();
             seata.checkFence();

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /**
@@ -53,6 +54,16 @@ final class TccTransfer implements AutoCloseable {
             DataSource source,
             Duration lease,
             BiFunction<String, BranchEndpoint, BranchEndpoint> transport) {
+        this(bank, source, lease, transport, UnaryOperator.identity());
+    }
+
+    /** @param change returns the steps that run in place of the usual ones */
+    TccTransfer(
+            Bank bank,
+            DataSource source,
+            Duration lease,
+            BiFunction<String, BranchEndpoint, BranchEndpoint> transport,
+            UnaryOperator<TccSteps<Integer, Void>> change) {
         this.bank = bank;
         log = SqlTxnLog.using(source);
         inquiries = LogInquiries.on(log);
@@ -65,7 +76,8 @@ final class TccTransfer implements AutoCloseable {
                 (step, account, none) -> step.handle().execute(Bank.CANCEL, account));
         TccCoordinator.Builder builder = TccCoordinator.builder().log(log).lease(lease);
         for (String name : PARTICIPANTS) {
-            GuardedParticipant participant = GuardedParticipant.on(source, ParticipantType.of(name, ACCOUNT), steps)
+            GuardedParticipant participant = GuardedParticipant.on(
+                            source, ParticipantType.of(name, ACCOUNT), change.apply(steps))
                     .asks("default", inquiries)
                     .open();
             participants.add(participant);
@@ -82,9 +94,8 @@ final class TccTransfer implements AutoCloseable {
         Outcome<Integer> outcome = tcc.begin(bank.newGid())
                 .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
-                    for (String participant : PARTICIPANTS) {
-                        tx.enlist(ParticipantType.of(participant, ACCOUNT), Bank.anyAccount());
-                    }
+                    tx.enlist(ParticipantType.of(PARTICIPANTS.get(0), ACCOUNT), bank.firstAccount());
+                    tx.enlist(ParticipantType.of(PARTICIPANTS.get(1), ACCOUNT), Bank.anyAccount());
                     return PARTICIPANTS.size();
                 });
         if (!(outcome instanceof Outcome.Committed)) {

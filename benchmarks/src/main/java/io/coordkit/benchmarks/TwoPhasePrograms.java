@@ -1,26 +1,21 @@
 package io.coordkit.benchmarks;
 
+import static io.coordkit.benchmarks.TwoPhaseTransfer.CONNECTIONS;
+import static io.coordkit.benchmarks.TwoPhaseTransfer.deposit;
+
 import com.atomikos.icatch.config.Configuration;
 import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.icatch.provider.ConfigProperties;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
-import com.mysql.cj.jdbc.MysqlXADataSource;
 import com.mysql.cj.jdbc.MysqlXid;
 import io.coordkit.benchmarks.Rounds.Workers;
-import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
-import io.coordkit.txn.Outcome;
-import io.coordkit.txn.core.FileTxnLog;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.twophase.TwoPhaseCoordinator;
-import io.coordkit.txn.twophase.XaDatabase;
 import jakarta.transaction.TransactionManager;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +23,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +30,6 @@ import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.postgresql.xa.PGXADataSource;
 
 /**
  * Programs that change one random row in each of several databases by a two-phase commit. All of them use the same
@@ -44,8 +37,7 @@ import org.postgresql.xa.PGXADataSource;
  * They force their decisions to that disk.
  *
  * <ul>
- *   <li>Coordkit has the defaults and {@link FileTxnLog}. It returns when the decision is on disk, and then commits in
- *       the databases in the background. The other programs return when the databases have committed.
+ *   <li>Coordkit runs as {@link TwoPhaseTransfer} says. The other programs return when the databases have committed.
  *   <li>Narayana has {@code DiskSlots}, its fastest log in files. It has no connection pool for XA in Java SE, so its
  *       connections are in a queue, which costs almost nothing.
  *   <li>Atomikos has {@link AtomikosDataSourceBean} without a test query, and no limit for active transactions.
@@ -55,8 +47,6 @@ import org.postgresql.xa.PGXADataSource;
  * recover from a crash. It shows how fast a coordinator could be at most.
  */
 final class TwoPhasePrograms implements AutoCloseable {
-    private static final int CONNECTIONS = 32;
-
     private final Path directory;
     private final TransactionManager narayana;
     private final Map<String, Workers> programs = new LinkedHashMap<>();
@@ -77,12 +67,8 @@ final class TwoPhasePrograms implements AutoCloseable {
     static TwoPhasePrograms on(SqlServer one, SqlServer two, TransactionManager narayana) throws Exception {
         TwoPhasePrograms programs = new TwoPhasePrograms(Files.createTempDirectory("coordkit-two-phase"), narayana);
         try {
-            Map<String, XADataSource> sources = new LinkedHashMap<>();
-            for (SqlServer server : List.of(one, two)) {
-                // MySQL's driver takes servers with the same host name for one server, and would join their branches.
-                String host = sources.isEmpty() ? "127.0.0.1" : "localhost";
-                sources.put("bank" + sources.size(), accounts(server, host));
-            }
+            Map<String, XADataSource> sources =
+                    TwoPhaseTransfer.createAccounts(List.of(one.createDatabase("bank"), two.createDatabase("bank")));
             programs.programs.put(RateTable.COORDKIT, programs.coordkit(sources));
             programs.programs.put("Narayana", programs.narayana(sources));
             programs.programs.put("Atomikos", programs.atomikos(sources));
@@ -94,56 +80,15 @@ final class TwoPhasePrograms implements AutoCloseable {
         }
     }
 
-    private static XADataSource accounts(SqlServer server, String host) throws SQLException {
-        String url = server.createDatabase("bank").replace("127.0.0.1", host);
-        Bank.create(url).close();
-        if (server instanceof PostgreSqlServer) {
-            PGXADataSource source = new PGXADataSource();
-            source.setUrl(url);
-            return source;
-        }
-        MysqlXADataSource source = new MysqlXADataSource();
-        source.setUrl(url);
-        return source;
-    }
-
-    private static void deposit(Connection connection) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(Bank.CREDIT)) {
-            update.setInt(1, Bank.anyAccount());
-            if (update.executeUpdate() != 1) {
-                throw new IllegalStateException("There is no such account");
-            }
-        }
-    }
-
     /** The programs by name. */
     Map<String, Workers> all() {
         return programs;
     }
 
-    private Workers coordkit(Map<String, XADataSource> sources) {
-        TxnLog log = FileTxnLog.open(directory.resolve("coordkit"));
-        open.push(log::close);
-        TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder().log(log);
-        sources.forEach(
-                (name, source) -> builder.database(XaDatabase.of(name, source).withMaxConnections(CONNECTIONS)));
-        TwoPhaseCoordinator coordinator = builder.open();
-        open.push(coordinator::close);
-        String run = UUID.randomUUID().toString();
-        AtomicLong number = new AtomicLong();
-        return thread -> () -> {
-            Outcome<Integer> outcome = coordinator
-                    .begin(run + number.incrementAndGet())
-                    .run(tx -> {
-                        for (String database : sources.keySet()) {
-                            deposit(tx.connection(database));
-                        }
-                        return sources.size();
-                    });
-            if (!(outcome instanceof Outcome.Committed)) {
-                throw new IllegalStateException("Not committed: " + outcome);
-            }
-        };
+    private Workers coordkit(Map<String, XADataSource> sources) throws IOException {
+        TwoPhaseTransfer transfer = new TwoPhaseTransfer(sources);
+        open.push(transfer::close);
+        return transfer.workers();
     }
 
     /** An open connection of a pool. */

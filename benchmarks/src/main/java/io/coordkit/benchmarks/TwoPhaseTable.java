@@ -5,6 +5,7 @@ import jakarta.transaction.TransactionManager;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Compares how many two-phase commits per second Coordkit, Narayana and Atomikos make. Each transaction changes one row
@@ -19,13 +20,13 @@ final class TwoPhaseTable {
 
     private TwoPhaseTable() {}
 
-    /** Takes about eight minutes. */
-    static RateTable measure() throws Exception {
+    /** Takes about four minutes for each database. */
+    static RateTable measure(List<Database> databases) throws Exception {
         RateTable table = new RateTable("two-phase commits per second");
         Path directory = Files.createTempDirectory("coordkit-narayana");
         try {
             TransactionManager narayana = Narayana.start(directory);
-            for (Database database : Database.values()) {
+            for (Database database : databases) {
                 measure(table, database, narayana);
             }
         } finally {

@@ -9,6 +9,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.lock.sql.SqlLocks;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.outbox.SqlOutbox;
@@ -93,7 +94,8 @@ class MigrationToolsTest {
                 .filter(Files::exists)
                 .toList();
         assertThat(dumps).contains(Released.data(Released.LAST, kind.prefix() + "-backlogs.sql"));
-        for (Path dump : dumps) {
+        // The tools run the same scripts, so they divide the dumps between them.
+        for (Path dump : TestSize.everyNth(MigrationTool.values().length, tool, dumps)) {
             DataSource database = SqlDump.load(kind, dump);
             Map<String, Table> expected = new TreeMap<>(fresh);
             tables(database)

@@ -145,7 +145,12 @@ class OutsideProjectIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void withTheStarter_andFiveProperties_sellsAPieceAndShowsIt() throws Exception {
-        assertThat(tree("starter")).doesNotContainIgnoringCase("redisson").doesNotContainIgnoringCase("coord-testkit");
+        assertThat(tree("starter"))
+                .as("the endpoint needs the console, but not its Jackson")
+                .contains("coord-console")
+                .doesNotContain("com.fasterxml.jackson.core:jackson-core")
+                .doesNotContainIgnoringCase("redisson")
+                .doesNotContainIgnoringCase("coord-testkit");
         assertThat(runWithRedis("starter"))
                 .containsPattern("Committed.* held with token [1-9][0-9]*")
                 .containsPattern("\"coordkit\":\\{\"status\":\"UP\"")

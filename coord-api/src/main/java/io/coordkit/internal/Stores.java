@@ -1,19 +1,23 @@
 package io.coordkit.internal;
 
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects and logs the stores of an application. Thread-safe. */
+/** Collects and logs the stores of an application, and keeps the polls of their tables. Thread-safe. */
 public final class Stores {
 
     private static final Logger log = LoggerFactory.getLogger(Stores.class);
 
     private final Map<String, StoreUse> uses = new ConcurrentHashMap<>();
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
+    private final Map<DataSource, Map<String, SharedPoll>> polls = Collections.synchronizedMap(new IdentityHashMap<>());
 
     /** Tells the address behind a value such as {@code app:redis}. Data sources tell their own. */
     public void locate(String client, String address) {
@@ -30,6 +34,12 @@ public final class Stores {
     /** Returns the address that {@link #locate} has given for a value, or else the value. */
     public String address(String value) {
         return addresses.getOrDefault(value.strip(), value);
+    }
+
+    /** Returns the poll that all parts of the application share for a table. */
+    public SharedPoll pollOf(DataSource source, String qualifiedName) {
+        return polls.computeIfAbsent(source, first -> new ConcurrentHashMap<>())
+                .computeIfAbsent(qualifiedName, first -> new SharedPoll(System::nanoTime));
     }
 
     public void add(StoreUse use) {

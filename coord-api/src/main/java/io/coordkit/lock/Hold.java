@@ -8,9 +8,9 @@ import java.time.Duration;
  *
  * <p>If the lock expires while the JVM is running, the holder learns of the loss before the store can give the lock to
  * another client. If the lock is lost for another reason (failover, eviction, deletion), the holder learns of it at the
- * next renewal, at most a third of the TTL later. If the lock expires while the JVM is paused, the first
- * {@link #check()} after the pause reports the loss. Only the token protects writes at all times, and only if the
- * resource checks it (see Kleppmann, "How to do distributed locking", 2016).
+ * next renewal, or at the next poll of its lease, at most a third of the TTL later. If the lock expires while the JVM
+ * is paused, the first {@link #check()} after the pause reports the loss. Only the token protects writes at all times,
+ * and only if the resource checks it (see Kleppmann, "How to do distributed locking", 2016).
  *
  * <p>Thread-safe. Any thread may use and close it.
  */

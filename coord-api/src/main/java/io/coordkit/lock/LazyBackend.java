@@ -179,5 +179,10 @@ final class LazyBackend implements LockBackend {
         public CompletionStage<Renewal> keepFor(Duration time) {
             return standing().thenCompose(known -> known.keepFor(time));
         }
+
+        @Override
+        public CompletionStage<Optional<String>> poll() {
+            return standing().thenCompose(Candidacy::poll);
+        }
     }
 }

@@ -32,6 +32,10 @@ import org.slf4j.LoggerFactory;
  * <p>Each forced release logs a warning with its reason, and sends a {@code LockForced} event. After
  * {@code forceRelease}, the old holder runs its {@code onLost} actions before it releases the lock.
  *
+ * <p>The holder of a {@linkplain Mutex#withLease lease} polls the store instead of renewing its lock, and as often. So
+ * it learns of a forced release in the same time. If no client holds the lease any more, because its process has died
+ * or only its minimum time is left, only {@code forceReleaseImmediately} ends it early.
+ *
  * <p>Get an instance from {@link LockClient#admin}. Thread-safe. Each call to the store waits up to 10 seconds for the
  * answer, and then throws a {@link BackendUnreachableException}. Even then, a forced release may have taken effect, and
  * the lock may have a new holder. So inspect the lock before you repeat the call, or you may take the lock from that
@@ -147,8 +151,8 @@ public final class LockAdmin {
     /**
      * Takes a lock from its holder, without the risk that two clients hold it at the same time. The store refuses the
      * holder's renewals from now on. The holder learns of the loss and the reason at its next renewal, at most a third
-     * of the TTL from now. The next client gets the lock when the holder has released it, or when the TTL has passed in
-     * the store. The old holder treats its lock as expired before that time.
+     * of the TTL from now. The next client gets the lock when the holder has released it, or when the TTL or the lease
+     * has passed in the store. The old holder treats its lock as expired before that time.
      *
      * @param reason for the log and the holder, 1 to 200 characters
      * @return the state of the lock before this call; the lock is free after {@link LockStatus#left} at the latest.
@@ -224,8 +228,9 @@ public final class LockAdmin {
                 was.leastToken(),
                 reason,
                 immediately
-                        ? "The holder learns of this at its next renewal. Until then, only the token protects the data"
-                        : "The holder learns of this at its next renewal");
+                        ? "The holder learns of this within a third of its TTL. Until then, only the token protects the"
+                                + " data"
+                        : "The holder learns of this within a third of its TTL");
         observer.on(new LockForced(name, was.holder(), was.leastToken(), reason, immediately));
     }
 

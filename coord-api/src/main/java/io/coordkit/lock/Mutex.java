@@ -75,6 +75,9 @@ public interface Mutex {
      * unreachable. When the time is over, the hold reports a loss, and another client can get the lock. If the process
      * dies, the lock stays taken until then. {@link Hold#extend} sets a new end.
      *
+     * <p>After each third of its TTL, the client asks the store whether the lock is lost, for example by a
+     * {@linkplain LockAdmin#forceRelease(String, String) forced release}. If it gets no answer, the lock stays held.
+     *
      * <p>This is the same lock in the store, so all requests for its name exclude each other.
      *
      * @param atMost 100 ms to 1 day

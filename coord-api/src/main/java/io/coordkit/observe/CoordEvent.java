@@ -39,7 +39,8 @@ public interface CoordEvent {
 
     /**
      * A call to the lock store failed. The {@code call} is {@code request} (get the lock), {@code renew} (keep it),
-     * {@code extend} (set a new end of its lease) or {@code abandon} (release it, or stop waiting for it).
+     * {@code extend} (set a new end of its lease), {@code poll} (ask whether its lease is lost) or {@code abandon}
+     * (release it, or stop waiting for it).
      */
     record LockCallFailed(String lock, String call, String error) implements CoordEvent {}
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *         .deadline(Duration.ofDays(3));
  * }</pre>
  *
- * <p>A refusal, the deadline or a cancellation aborts a saga. Its steps are then compensated in reverse order. A saga
+ * <p>A refusal, the deadline, a signal's timeout or a cancellation aborts a saga. Its steps are then compensated in reverse order. A saga
  * keeps the version with which it started. So raise the version when you add, remove, rename or reorder steps, and
  * register the old one too until none of its sagas is open.
  *
@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class Saga<I> {
     /** The greatest number of steps. */
     public static final int MAX_STEPS = 50;
-
-    private static final Duration MAX_DEADLINE = Duration.ofDays(3_650);
 
     private final String name;
     private final int version;
@@ -118,10 +116,7 @@ public final class Saga<I> {
      * @param limit from 1 ms to 10 years
      */
     public Saga<I> deadline(Duration limit) {
-        if (limit.compareTo(Duration.ofMillis(1)) < 0 || limit.compareTo(MAX_DEADLINE) > 0) {
-            throw new IllegalArgumentException("deadline must be from 1 ms to 10 years, was " + limit);
-        }
-        return new Saga<>(name, version, input, steps, reversible, hasPivot, limit);
+        return new Saga<>(name, version, input, steps, reversible, hasPivot, SagaNames.time("deadline", limit));
     }
 
     private Saga<I> with(SagaStep<? super I, ?> step, int newReversible, boolean newHasPivot) {

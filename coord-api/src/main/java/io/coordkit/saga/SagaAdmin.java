@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets operators list, retry, cancel and end sagas, and settle their calls. It needs no definitions. Give only
+ * Lets operators list, retry, cancel and end sagas, settle their calls, and send their signals. It needs no definitions. Give only
  * operators access. Thread-safe.
  *
  * <p>Each change takes the {@link SagaDetails#revision} that the operator saw. If the saga has changed since or is no
@@ -30,7 +30,8 @@ public interface SagaAdmin extends AutoCloseable {
     /**
      * Repeats the current action or compensation now, and counts its attempts from zero. The saga then needs no
      * attention. Unless {@link SagaDetails#isRetrySafe}, check the call and settle it instead. After a forgotten key or
-     * a local step in doubt, a retry settles the call as having no effect.
+     * a local step in doubt, a retry settles the call as having no effect. After a signal's timeout, a retry waits that
+     * long again. A retry ends no wait.
      *
      * @throws IllegalStateException if the saga has finished, or a settled call has succeeded late
      */
@@ -41,7 +42,7 @@ public interface SagaAdmin extends AutoCloseable {
      * also beyond its deadline. A local step that is running is rolled back. Another call that has begun may still take
      * effect.
      *
-     * @throws IllegalStateException if the saga has finished
+     * @throws IllegalStateException if the saga has finished, or its step only waits
      */
     default boolean stop(String id, String revision, String who, String why) {
         throw new UnsupportedOperationException("These sagas cannot be stopped");
@@ -53,6 +54,7 @@ public interface SagaAdmin extends AutoCloseable {
      *
      * @param tookEffect true if the call took effect, or its work was done by hand. The saga continues after it. False
      *     if it has no effect, or was undone by hand. If the saga still needs the call, it repeats it with a new key
+     * @throws IllegalArgumentException if an action took effect, and the registered definition needs its result
      * @throws IllegalStateException unless the saga needs attention, and {@link SagaDetails.Call#canSettle}
      */
     default boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
@@ -60,15 +62,32 @@ public interface SagaAdmin extends AutoCloseable {
     }
 
     /**
-     * Says that the stopped action took effect, with this result. If a step's result is missing or unreadable, the saga
-     * needs attention again at that step.
+     * Says that the stopped action took effect, with this result. The result is read strictly; see
+     * {@code docs/reference/values.md}. If this admin's process has not registered the definition, a process that has
+     * checks the result later. After a refusal there, the saga needs attention again at that step.
      *
      * @param result as the step's codec writes it; at most 1 MiB
-     * @throws IllegalArgumentException if the result is too large, or the call is a compensation
+     * @throws IllegalArgumentException if the result is too large or refused, or the call has no result
      * @throws IllegalStateException unless the saga needs attention, and {@link SagaDetails.Call#canSettle}
      */
     default boolean settle(String id, String revision, byte[] result, String who, String why) {
         throw new UnsupportedOperationException("These sagas cannot be settled");
+    }
+
+    /**
+     * Sends the signal that the saga {@link SagaDetails#waitsFor}, for example after a webhook was lost. If the saga holds
+     * an unreadable value, this one replaces it. To discard that value instead, settle the call as having no effect.
+     *
+     * <p>The value is read strictly, as a settled result is. If this admin's process has not registered the definition, a
+     * process that has checks the value later. After a refusal there, the saga needs attention.
+     *
+     * @param value as the signal's codec writes it. A later signal of the application is a repeat if its value is equal
+     *     to this one. With another value, it fails, because it may still stand for the same event
+     * @throws IllegalArgumentException if the value is refused, or larger than {@link SagaSignal#MAX_BYTES}
+     * @throws IllegalStateException unless the saga waits for a signal
+     */
+    default boolean signal(String id, String revision, byte[] value, String who, String why) {
+        throw new UnsupportedOperationException("These sagas have no signals");
     }
 
     /**
@@ -80,7 +99,8 @@ public interface SagaAdmin extends AutoCloseable {
 
     /**
      * Ends the saga without compensating anything. Steps that are done stay done, and a call to another service that
-     * has begun may still take effect. The operator must repair the data.
+     * has begun may still take effect. Accepted signals are not compensated, and later ones are too late. The operator
+     * must repair the data.
      *
      * @throws IllegalStateException if the saga has finished
      */

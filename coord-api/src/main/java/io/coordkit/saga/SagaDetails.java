@@ -10,7 +10,7 @@ public interface SagaDetails extends SagaStatus {
 
     /**
      * Identifies the state that these details show, for the changes of {@link SagaAdmin}. It changes with the state, the
-     * step and the need for attention. Each stop for attention has another one. Further attempts of a step do not change
+     * step, each accepted signal and the need for attention. Each stop for attention has another one. Further attempts of a step do not change
      * it.
      */
     String revision();
@@ -38,6 +38,14 @@ public interface SagaDetails extends SagaStatus {
 
     /** The call that an operator can settle; empty unless the saga needs attention. */
     default Optional<Call> stoppedCall() {
+        return Optional.empty();
+    }
+
+    /**
+     * What the current step waits for; empty if it waits for nothing, or if its signal has come. A saga that needs
+     * attention can also wait: its signal is overdue, or has an unreadable value.
+     */
+    default Optional<Wait> waitsFor() {
         return Optional.empty();
     }
 
@@ -77,12 +85,24 @@ public interface SagaDetails extends SagaStatus {
         boolean canSettle(boolean tookEffect);
     }
 
+    /** The wait of a signal step or of a sleep. {@link SagaStatus#step} is the name of the signal or the sleep. */
+    interface Wait {
+        /** True for a signal, which {@link SagaAdmin#signal} can send now. False for a sleep. */
+        boolean isForSignal();
+
+        /**
+         * The time of the timeout, or the end of the sleep. The saga's deadline may come first. Empty if the signal has
+         * come, but with a value that the step cannot read.
+         */
+        Optional<Instant> until();
+    }
+
     /** One step of a saga. */
     interface Step {
         /** The step's name. */
         String name();
 
-        /** {@code local}, {@code remote} or {@code outside}. */
+        /** {@code local}, {@code remote}, {@code outside}, {@code signal} or {@code sleep}. */
         String kind();
 
         /** {@code step}, {@code pivot} or {@code then}, as the method of {@link Saga} that added the step. */
@@ -94,7 +114,8 @@ public interface SagaDetails extends SagaStatus {
         /**
          * {@code pending}, {@code running}, {@code done}, {@code compensating} or {@code compensated}. It is
          * {@code no effect} if the saga aborted before the step was done, and nothing of the step remains. It is
-         * {@code unknown} if the saga was abandoned in this step.
+         * {@code unknown} if the saga was abandoned in this step. A signal step or a sleep can be {@code waiting}. A
+         * signal step is {@code signalled} if the saga has accepted the signal, and has neither used nor compensated it.
          */
         String state();
     }
@@ -105,7 +126,7 @@ public interface SagaDetails extends SagaStatus {
         Instant time();
 
         /**
-         * {@code retry}, {@code stop}, {@code took-effect}, {@code no-effect}, {@code cancel} or {@code abandon}.
+         * {@code retry}, {@code stop}, {@code took-effect}, {@code no-effect}, {@code signal}, {@code cancel} or {@code abandon}.
          * Coordkit adds {@code late-success} if a settled call succeeds.
          */
         String action();

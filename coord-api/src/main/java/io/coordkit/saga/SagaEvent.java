@@ -43,7 +43,7 @@ public interface SagaEvent extends CoordEvent {
         Duration sinceStart();
     }
 
-    /** A saga has stopped, and waits for an operator. */
+    /** A saga cannot continue, and waits for an operator. */
     interface NeedsAttention extends SagaEvent {
         /** One line about the cause. */
         String error();

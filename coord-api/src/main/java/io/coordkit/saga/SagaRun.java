@@ -46,4 +46,16 @@ public interface SagaRun {
      * @return true if the saga has aborted, by this call or earlier; false if it is too late
      */
     boolean cancel(String reason);
+
+    /**
+     * For tests: ends a sleep, or lets a signal's timeout happen now. If the saga has not reached that step yet, this
+     * method first waits for it, up to 30 s. It does not wait for the steps or compensations that follow.
+     *
+     * @param step the name of the sleep or of the signal
+     * @throws IllegalArgumentException if the saga has no such step
+     * @throws IllegalStateException if the saga does not come to wait there, for example because the signal has come
+     */
+    default void endWait(String step) throws InterruptedException {
+        throw new UnsupportedOperationException("These sagas cannot wait");
+    }
 }

@@ -20,10 +20,13 @@ public interface SagaStatus {
     /** The step whose action or compensation runs now or next; empty if the saga has finished. */
     Optional<String> step();
 
-    /** Whether the saga has stopped, and waits for an operator. See {@link SagaAdmin#retry}. */
+    /** Whether the saga cannot continue, and waits for an operator. See {@link SagaAdmin#retry}. */
     boolean needsAttention();
 
-    /** Why the saga has aborted: {@code refused}, {@code deadline} or {@code cancelled}. An empty string if it has not. */
+    /**
+     * Why the saga has aborted: {@code refused}, {@code deadline}, {@code cancelled}, or {@code timeout} if a signal has
+     * not come in time. An empty string if it has not aborted.
+     */
     String abortCause();
 
     /** The reason of the refusal or the cancellation, for people. An empty string if the saga has not aborted. */

@@ -7,6 +7,9 @@ import io.coordkit.saga.internal.StepCode;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A <b>remote</b> step calls a guarded participant in another service, which has the action and the compensation.
  *   <li>An <b>outside</b> step calls any other service, with an idempotency key. Its code may run several times, also in
  *       several processes at once. Give each call a time limit.
+ *   <li>A <b>signal</b> step waits for a value from the application, and a <b>sleep</b> waits for a time. A saga that
+ *       waits takes no thread and no memory. See {@code docs/guides/signals.md}.
  * </ul>
  *
  * <p>An action refuses by throwing a {@link RefusedException} with a business reason. After any other exception, it is
@@ -125,6 +130,58 @@ public final class SagaStep<I, R> {
     /** Returns a call to an outside service without a result, which cannot be undone. */
     public static <I> SagaStep<I, Void> outside(String name, KeyGuarantee guarantee, Work<Outside, I> action) {
         return new SagaStep<>(name, null, new StepCode.Outside<>(guarantee, asAction(action), null));
+    }
+
+    /**
+     * Returns a step that waits for a signal, whose value is the step's result. The signal may come before the saga has
+     * reached the step.
+     *
+     * <p>The timeout aborts the saga. But a step of {@link Saga#then} cannot abort, so its saga then needs attention, and
+     * still continues when the signal comes.
+     *
+     * @param timeout counts from the time at which the saga reaches the step; from 1 ms to 10 years
+     * @param compensation undoes what the signal stands for, if the saga has accepted it and aborts. It is local, so
+     *     let it write a message if it must call another service. It also runs if the saga never reached this step. The
+     *     results of earlier steps may be missing then, so put all that it needs into the input or the signal
+     */
+    public static <I, R> SagaStep<I, R> signal(
+            SagaSignal<R> signal, Duration timeout, Compensation<Local, I, R> compensation) {
+        return waitingFor(signal, timeout, Objects.requireNonNull(compensation, "compensation"));
+    }
+
+    /**
+     * Returns a step that waits for a signal which cannot be undone. While a deadline, a cancellation or another step can
+     * still abort the saga, the signal is {@link SignalOutcome#TOO_EARLY}.
+     *
+     * @param timeout as for the step with a compensation
+     */
+    public static <I, R> SagaStep<I, R> signal(SagaSignal<R> signal, Duration timeout) {
+        return waitingFor(signal, timeout, null);
+    }
+
+    private static <I, R> SagaStep<I, R> waitingFor(
+            SagaSignal<R> signal, Duration timeout, @Nullable Compensation<Local, I, R> compensation) {
+        return new SagaStep<>(
+                signal.name(), signal.codec(), new StepCode.Signal<>(SagaNames.time("timeout", timeout), compensation));
+    }
+
+    /**
+     * Returns a step that waits for some time, by the database's clock. It needs no compensation.
+     *
+     * @param duration counts from the time at which the saga reaches the step; from 1 ms to 10 years
+     */
+    public static <I> SagaStep<I, Void> sleep(String name, Duration duration) {
+        return new SagaStep<>(name, null, new StepCode.Sleep<>(SagaNames.time("duration", duration)));
+    }
+
+    /**
+     * Returns a step that waits until the database's clock has reached a time. It needs no compensation.
+     *
+     * @param time returns the end from the input and from earlier results. Its answer is stored when the saga reaches the
+     *     step. A time in the past ends the step at once. A time after the year 9999 is a failure of the step
+     */
+    public static <I> SagaStep<I, Void> sleepUntil(String name, BiFunction<SagaContext, I, Instant> time) {
+        return new SagaStep<>(name, null, new StepCode.SleepUntil<>(Objects.requireNonNull(time, "time")));
     }
 
     private static <C extends SagaContext, I> Action<C, I, Void> asAction(Work<C, I> work) {

@@ -25,7 +25,8 @@ public interface Sagas extends AutoCloseable {
      * @return this object
      * @throws IllegalArgumentException if a definition has no steps, or another one has the same name and version
      * @throws io.coordkit.ConfigurationException if a remote step needs a participant that is not configured, or if a
-     *     service with another name runs the saga on the same tables; see {@code coordkit.sagas.other-services}
+     *     service with another name runs the saga on the same tables; see {@code coordkit.sagas.other-services}. Also if a
+     *     step waits, and the table {@code coordkit_saga_wait} cannot be used
      */
     Sagas register(Saga<?>... definitions);
 
@@ -52,6 +53,46 @@ public interface Sagas extends AutoCloseable {
      * @throws io.coordkit.txn.TxnException if a statement fails. Roll the transaction back then
      */
     <I> SagaRun startInTransaction(Saga<I> definition, String id, I input);
+
+    /**
+     * Sends a signal to a saga, and commits it at once. The saga's definition need not be registered. If the call fails,
+     * repeat it: a signal that was stored is then {@link SignalOutcome#REPEATED}.
+     *
+     * @throws IllegalArgumentException if the saga has no step for this signal, if the value is larger than {@link
+     *     SagaSignal#MAX_BYTES}, or if the registered step cannot read the value. Nothing is stored then. Without the
+     *     definition, an unreadable value is accepted, and its saga needs attention
+     * @throws IllegalStateException if the saga holds an unequal value for this signal that an operator has typed, or
+     *     that has another format. The signal may still be a repeat, so a person must compare the two
+     */
+    default <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value) {
+        throw new UnsupportedOperationException("These sagas have no signals");
+    }
+
+    /**
+     * Sends a signal in the caller's transaction. The outcome holds if, and only if, that transaction commits. Until it
+     * ends, the timeout, the compensations and other senders of this signal wait. A running step does not.
+     *
+     * @param transaction a connection to the database of the sagas, without auto-commit
+     * @throws IllegalArgumentException as {@link #signal(String, SagaSignal, Object)}
+     * @throws IllegalStateException as that method. Also if the connection has auto-commit, or leads to another database
+     * @throws SQLException if a statement fails. Roll the transaction back then. Above {@code READ COMMITTED}, another
+     *     sender or the saga itself can cause a serialization failure
+     */
+    default <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value)
+            throws SQLException {
+        throw new UnsupportedOperationException("These sagas have no signals");
+    }
+
+    /**
+     * Sends a signal in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise
+     * it is like {@link #signal(Connection, String, SagaSignal, Object)}.
+     *
+     * @throws IllegalStateException if this thread has no such transaction on the database of the sagas
+     * @throws io.coordkit.txn.TxnException if a statement fails. Roll the transaction back then
+     */
+    default <V> SignalOutcome signalInTransaction(String id, SagaSignal<V> signal, V value) {
+        throw new UnsupportedOperationException("These sagas have no signals");
+    }
 
     /** Returns the saga with this id; empty if none is stored. Its definition need not be registered. */
     Optional<SagaRun> find(String id);

@@ -43,13 +43,17 @@ public interface BranchAdmin {
      *
      * @param tookEffect if true, a try counts as successful, and a confirm or a cancel ends the branch. If false, a try
      *     ends the branch as cancelled, and a confirm or a cancel is repeated with a new key
+     * @throws IllegalArgumentException if a try took effect, and this admin's participant needs its result
      */
     boolean settle(String id, String revision, boolean tookEffect, String who, String why);
 
     /**
-     * Says that the stopped try took effect.
+     * Says that the stopped try took effect. The result is read strictly; see {@code docs/reference/values.md}. An admin
+     * without a participant cannot do that, so the participant checks the result at its next call. After a refusal
+     * there, the branch needs attention again.
      *
      * @param result what the try should have returned, as its codec writes it; at most 1 MiB
+     * @throws IllegalArgumentException if the result is too large or refused
      */
     boolean settle(String id, String revision, byte[] result, String who, String why);
 }

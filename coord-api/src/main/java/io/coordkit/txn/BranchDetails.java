@@ -38,7 +38,7 @@ public interface BranchDetails {
     /** What an operator should do, as sentences that end with their commands. */
     List<String> advice();
 
-    /** The failure of the last repeat of the confirm or the cancel; empty if there was none. */
+    /** Why the last repeat of the confirm or the cancel has failed, or a settled result was refused; or empty. */
     String lastError();
 
     /** The idempotency keys that the outside service may have got, by names such as {@code try}. */

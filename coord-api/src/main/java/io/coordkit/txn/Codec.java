@@ -42,7 +42,7 @@ public interface Codec<T> extends PayloadReader<T> {
 
     /** Returns the codec for texts in UTF-8. It refuses malformed texts and bytes, and never replaces a character. */
     static Codec<String> text() {
-        return of(Utf8::write, Utf8::read);
+        return new TextCodec();
     }
 
     /** Returns the codec that leaves bytes as they are. */

@@ -52,10 +52,15 @@ public interface TxnAdmin {
      * {@link TxnStatus#note} then keeps the reason and the open branches. Participants that ask later are still told
      * the decision.
      *
+     * <p>So a participant that still has an open branch confirms or cancels it by itself, also after this call. To do that
+     * work by hand, stop and settle the branch with {@link BranchAdmin}, and then {@link #retry}. Open branches in this
+     * process are refused. Those of other processes cannot be seen from here.
+     *
      * @param commit the outcome that the operator expects: true for a commit, false for an abort
      * @param reason who does this and why, 1 to 300 characters; the log keeps it
      * @throws IllegalStateException if the transaction is decided in the opposite way, because a decision cannot be
-     *     changed. Also if {@code commit} is true and the transaction is not decided
+     *     changed. Also if {@code commit} is true and the transaction is not decided, or if a TCC participant of this
+     *     process has an open branch
      * @throws TxnException if the log did not answer
      */
     TxnStatus force(String gid, boolean commit, String reason);

@@ -3,6 +3,9 @@ package examples.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnAbortedException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,23 @@ class ManualBeansTest extends SpringTestExample {
         prices.recordHistory();
 
         assertThat(numbers("SELECT price FROM price_history WHERE sku = 'tea'")).containsExactly(450L);
+    }
+
+    @Test
+    void aLatePayment_isRefundedOnce(@Autowired PaymentService payments) throws Exception {
+        List<String> refunds = new CopyOnWriteArrayList<>();
+        kit.outbox().deliverTo("refunds", message -> refunds.add(message.read(Codec.text())));
+        Saga<String> saga =
+                Saga.named("payment", 1, Codec.text()).pivot(SagaStep.signal(PaymentService.PAID, Duration.ofHours(1)));
+        assertThatThrownBy(() -> payments.onWebhook("order-30", "pay-1")).hasMessage("Not now: NO_SUCH_SAGA");
+        kit.sagas().register(saga).start(saga, "order-30", "").endWait("paid");
+
+        for (int delivery = 0; delivery < 2; delivery++) {
+            payments.onWebhook("order-30", "pay-1");
+            kit.awaitIdle(Duration.ofMinutes(1));
+        }
+
+        assertThat(refunds).containsExactly("pay-1");
     }
 
     private List<Long> numbers(String query) {

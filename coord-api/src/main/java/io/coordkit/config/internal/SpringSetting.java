@@ -32,6 +32,9 @@ public final class SpringSetting {
                     + " needs the module `coord-console`, and a login.");
     public static final Setting<Boolean> CONSOLE_READ_ONLY =
             TABLE.flag("console.read-only", true).help("With `false`, operators can also act in the console.");
+    public static final Setting<Boolean> CONSOLE_SHOW_DATA = TABLE.flag("console.show-data", false)
+            .help(
+                    "With `true`, the page of an item shows its requests, inputs, results and messages. They may be personal.");
     public static final Setting<String> CONSOLE_ROLE = TABLE.text("console.role")
             .byDefault("COORDKIT")
             .range("a role, or `**` for all users who have logged in")

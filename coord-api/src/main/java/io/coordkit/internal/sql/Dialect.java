@@ -145,7 +145,7 @@ public interface Dialect {
     /** Whether a commit that reported success has really been confirmed. Its warnings may say otherwise. */
     boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) throws SQLException;
 
-    /** Limits the wait for a locked row, in whole seconds. */
+    /** Limits the wait for a locked row. MySQL and MariaDB count whole seconds, and wait at least one. */
     StatementSetting limitLockWait(Duration limit);
 
     /** Makes the server roll back a transaction that sends no statement for that long, in whole seconds. */

@@ -277,7 +277,7 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public StatementSetting limitLockWait(Duration limit) {
-        return session("innodb_lock_wait_timeout", limit.toSeconds());
+        return session("innodb_lock_wait_timeout", Math.max(1, limit.toSeconds()));
     }
 
     @Override

@@ -77,6 +77,21 @@ public class Statements {
         }
     }
 
+    /**
+     * Runs a statement once for each list of arguments, as one batch. Call this inside a transaction.
+     *
+     * @return the numbers of written rows, or {@link Statement#SUCCESS_NO_INFO} if the driver does not report them
+     */
+    public final int[] updateEach(String sql, List<? extends List<?>> arguments) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (List<?> each : arguments) {
+                bind(statement, each);
+                statement.addBatch();
+            }
+            return run(statement, statement::executeBatch);
+        }
+    }
+
     /** Runs a statement, and returns whether the driver reports one written row and no generated key. */
     final boolean writesOneWithoutKey(String sql, @Nullable Object... arguments) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql, Statement.RETURN_GENERATED_KEYS)) {

@@ -2,6 +2,7 @@ package io.coordkit.lock.spi;
 
 import io.coordkit.ConfigurationException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -69,5 +70,21 @@ public interface Candidacy {
     default CompletionStage<Renewal> keepFor(Duration time) {
         return CompletableFuture.failedStage(
                 new ConfigurationException("This lock backend does not support locks with a lease"));
+    }
+
+    /**
+     * Asks whether this request has lost the mutex for which it has a lease, and changes nothing in the store. The
+     * client calls this method instead of renewals, and as often. It may do so during any other call of this request.
+     *
+     * <p>The result is the reason for the loss, as in {@link Renewal.Gone}, or empty if the request still has the lock.
+     * After {@link AdminBackend#revoke}, it contains the operator's reason. Report a loss only if the store has
+     * confirmed it, and fail if the state is unknown. After a failure, the holder keeps its lease.
+     *
+     * <p>The default fails with an {@link UnsupportedOperationException}, and the client then stops polling. The holder
+     * learns of a loss only when it extends its lease, or when the lease is over.
+     */
+    default CompletionStage<Optional<String>> poll() {
+        return CompletableFuture.failedStage(
+                new UnsupportedOperationException("This lock backend does not support polls of a lease"));
     }
 }

@@ -1,13 +1,15 @@
 package io.coordkit.saga.internal;
 
 import io.coordkit.internal.LogText;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Checks the names and texts that are stored with a saga. Each method returns its argument. */
+/** Checks the names, texts and times that are stored with a saga. Each method returns its argument. */
 public final class SagaNames {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
     private static final int MAX_ID = 64;
     private static final int MAX_TEXT = 300;
+    private static final Duration MAX_TIME = Duration.ofDays(3_650);
 
     private SagaNames() {}
 
@@ -26,6 +28,14 @@ public final class SagaNames {
                     + " printable ASCII characters without spaces, was '" + LogText.brief(id) + "'");
         }
         return id;
+    }
+
+    /** Checks a deadline, a timeout or the duration of a sleep. */
+    public static Duration time(String field, Duration time) {
+        if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(MAX_TIME) > 0) {
+            throw new IllegalArgumentException(field + " must be from 1 ms to 10 years, was " + time);
+        }
+        return time;
     }
 
     /** Checks a text for people. */

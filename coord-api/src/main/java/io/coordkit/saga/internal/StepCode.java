@@ -5,6 +5,8 @@ import io.coordkit.saga.SagaContext;
 import io.coordkit.saga.SagaStep.Action;
 import io.coordkit.saga.SagaStep.Compensation;
 import io.coordkit.txn.ParticipantType;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,28 @@ public sealed interface StepCode<I, R> {
         @Override
         public boolean hasCompensation() {
             return undo != null;
+        }
+    }
+
+    record Signal<I, R>(Duration timeout, @Nullable Compensation<SagaContext.Local, I, R> undo)
+            implements StepCode<I, R> {
+        @Override
+        public boolean hasCompensation() {
+            return undo != null;
+        }
+    }
+
+    record Sleep<I, R>(Duration duration) implements StepCode<I, R> {
+        @Override
+        public boolean hasCompensation() {
+            return true;
+        }
+    }
+
+    record SleepUntil<I, R>(BiFunction<SagaContext, I, Instant> time) implements StepCode<I, R> {
+        @Override
+        public boolean hasCompensation() {
+            return true;
         }
     }
 }

@@ -23,6 +23,7 @@ public final class SagaCall {
     private final Payload request;
     private final boolean forwardOnly;
     private final boolean repeat;
+    private final boolean actionDone;
 
     private SagaCall(
             String run,
@@ -33,7 +34,8 @@ public final class SagaCall {
             Instant sentAt,
             Payload request,
             boolean forwardOnly,
-            boolean repeat) {
+            boolean repeat,
+            boolean actionDone) {
         this.run = check("run", run);
         this.step = check("step", step);
         this.sagaId = check("saga id", sagaId);
@@ -43,6 +45,7 @@ public final class SagaCall {
         this.request = Objects.requireNonNull(request, "request");
         this.forwardOnly = forwardOnly;
         this.repeat = repeat;
+        this.actionDone = actionDone;
     }
 
     /**
@@ -52,22 +55,31 @@ public final class SagaCall {
      */
     public static SagaCall of(
             String run, String step, String sagaId, String sagaName, String participant, Instant sentAt) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, EMPTY, false, false);
+        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, EMPTY, false, false, false);
     }
 
     /** Returns a copy of this call with the request of an action. */
     public SagaCall withRequest(Payload newRequest) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, newRequest, forwardOnly, repeat);
+        return new SagaCall(
+                run, step, sagaId, sagaName, participant, sentAt, newRequest, forwardOnly, repeat, actionDone);
     }
 
     /** Returns a copy of this call with that value of {@link #isForwardOnly}. */
     public SagaCall withForwardOnly(boolean newForwardOnly) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, request, newForwardOnly, repeat);
+        return new SagaCall(
+                run, step, sagaId, sagaName, participant, sentAt, request, newForwardOnly, repeat, actionDone);
     }
 
     /** Returns a copy of this call with that value of {@link #isRepeat}. */
     public SagaCall withRepeat(boolean newRepeat) {
-        return new SagaCall(run, step, sagaId, sagaName, participant, sentAt, request, forwardOnly, newRepeat);
+        return new SagaCall(
+                run, step, sagaId, sagaName, participant, sentAt, request, forwardOnly, newRepeat, actionDone);
+    }
+
+    /** Returns a copy of this call with that value of {@link #isActionDone}. */
+    public SagaCall withActionDone(boolean newActionDone) {
+        return new SagaCall(
+                run, step, sagaId, sagaName, participant, sentAt, request, forwardOnly, repeat, newActionDone);
     }
 
     /**
@@ -134,6 +146,15 @@ public final class SagaCall {
      */
     public boolean isRepeat() {
         return repeat;
+    }
+
+    /**
+     * Whether this is a compensation whose action the participant has answered as done. If the participant has no record
+     * of that action, the record is lost, for example after a move to another database. False says nothing about the
+     * action.
+     */
+    public boolean isActionDone() {
+        return actionDone;
     }
 
     private static String check(String field, String value) {

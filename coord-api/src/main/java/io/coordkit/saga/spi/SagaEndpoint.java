@@ -27,6 +27,9 @@ public interface SagaEndpoint extends AutoCloseable {
      * Undoes the action of a step, at most once. If the action has not taken effect, the participant only records the
      * call, and refuses the action from then on. Business logic cannot refuse. After a refusal for a technical reason,
      * the step is not compensated.
+     *
+     * <p>If the call says that {@linkplain SagaCall#isActionDone the action is done}, but the participant has no record of
+     * the step, it stores nothing. It refuses with {@link BranchReply.Code#HEURISTIC}, and the saga needs attention.
      */
     CompletionStage<BranchReply> compensate(SagaCall call);
 

@@ -42,6 +42,11 @@ public record BranchIdentity(
         }
     }
 
+    /** A stored branch that knows its identity. */
+    public interface Source {
+        BranchIdentity identity();
+    }
+
     /** Returns a branch whose other parts are unknown. */
     public static BranchIdentity of(String gid, String number) {
         return new BranchIdentity("", "", gid, number, "", "", "");

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  */
 public record CoordinatorId(String name, long start, String mark) {
     private static final int DECIMAL = 10;
+    private static final int MARK_LENGTH = 4;
     private static final Pattern TEXT = Pattern.compile("(.*)/([0-9a-z]+)(?:#([0-9a-z]+))?");
 
     /** Reads the text {@code name/start} or {@code name/start#mark}. Returns empty if the text has another form. */
@@ -54,5 +55,10 @@ public record CoordinatorId(String name, long start, String mark) {
     @Override
     public String toString() {
         return toString(DECIMAL);
+    }
+
+    /** Returns the mark of the log with this random id. */
+    public static String markOf(String logIdentity) {
+        return logIdentity.substring(0, Math.min(MARK_LENGTH, logIdentity.length()));
     }
 }

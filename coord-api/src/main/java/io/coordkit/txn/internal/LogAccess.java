@@ -4,6 +4,7 @@ import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Instant;
@@ -51,6 +52,9 @@ public interface LogAccess extends AutoCloseable {
     }
 
     Optional<TxnEntry> find(String gid);
+
+    /** Returns the branches with their requests; empty if there is no entry. The entry must be readable. */
+    List<TxnBranch> branches(String gid);
 
     /** Hands marked transactions to {@link #NOBODY}, unless they have changed. Returns the gids that it has handed over. */
     Set<String> retry(List<TxnEntry> seen);

@@ -1,6 +1,5 @@
 package io.coordkit.txn.internal;
 
-import io.coordkit.internal.LogText;
 import io.coordkit.internal.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,13 +25,13 @@ public final class ServerFailures {
 
     public void report(Object call, Throwable cause) {
         if (!isBusy(cause)) {
-            log.warn("{} failed. {}", call, repetition, cause);
+            log.warn("{} failed: {}. {}", call, FailureText.of(cause), repetition, cause);
         } else if (warnings.tryPass()) {
             log.warn(
                     "{} was turned away as busy, and {} more calls since the last warning: {}. {}",
                     call,
                     suppressed.getAndSet(0),
-                    LogText.brief(cause),
+                    FailureText.of(cause),
                     repetition);
         } else {
             suppressed.incrementAndGet();

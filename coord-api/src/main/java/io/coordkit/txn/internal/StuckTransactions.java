@@ -1,5 +1,6 @@
 package io.coordkit.txn.internal;
 
+import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.AttentionCause.Kind;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -11,13 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Transactions that need an operator, and whose notes have the same shape. Immutable.
  *
- * <p>A coordinator that gives up writes a note such as {@code branch 2 (stock): 9 attempts, last no answer: timed out;
- * branch 3 ...}. The shape is that note without the texts of its errors. So a log has few shapes, and its database can
+ * <p>The shape is the {@link StuckNote} without the texts of its errors. So a log has few shapes, and its database can
  * count them. {@link #of} and the SQL of the log apply the same replacements, in the order of these constants.
  *
  * @param shape or {@link #UNREADABLE}, or {@link #DIVERGED}, or empty for a note of another form
@@ -29,17 +28,10 @@ public record StuckTransactions(String shape, long count, AttentionCause.Example
     /** The beginning of the gid of an entry that only reports a branch which has ended against its decision. */
     public static final String REPORT = "coordkit:diverged:";
 
-    /** The beginning of each note that has a shape. */
-    public static final String FIRST_BRANCH = "branch ";
-
-    /** Is replaced by {@link #SEPARATOR}. */
-    public static final String NEXT_BRANCH = "; branch ";
-
+    /** Replaces {@link StuckNote#NEXT_BRANCH}. */
     public static final String SEPARATOR = "\u0001";
 
-    /** Is replaced by {@link #PLAIN_END_OF_NAME}, so that the next colon is the beginning of an error. */
-    public static final String END_OF_NAME = "): ";
-
+    /** Replaces {@link StuckNote#END_OF_NAME}, so that the next colon is the beginning of an error. */
     public static final String PLAIN_END_OF_NAME = ") ";
 
     /** A regular expression whose matches are removed. */
@@ -47,11 +39,6 @@ public record StuckTransactions(String shape, long count, AttentionCause.Example
 
     private static final Pattern BRANCH = Pattern.compile("(?:branch )?\\S+ \\((\\S+)\\) \\d+ attempts, last (.*)");
     private static final int PAGE = 10_000;
-
-    /** Returns the part of a note about one branch that has not acknowledged the decision. */
-    public static String noteOf(String branch, String participant, long attempts, String lastResult) {
-        return FIRST_BRANCH + branch + " (" + participant + END_OF_NAME + attempts + " attempts, last " + lastResult;
-    }
 
     /** Returns the group with only this entry, which must need an operator. */
     public static StuckTransactions of(TxnEntry entry) {
@@ -61,9 +48,9 @@ public record StuckTransactions(String shape, long count, AttentionCause.Example
             shape = UNREADABLE;
         } else if (entry.gid().startsWith(REPORT)) {
             shape = DIVERGED;
-        } else if (note.startsWith(FIRST_BRANCH)) {
-            shape = note.replace(NEXT_BRANCH, SEPARATOR)
-                    .replace(END_OF_NAME, PLAIN_END_OF_NAME)
+        } else if (note.startsWith(StuckNote.FIRST_BRANCH)) {
+            shape = note.replace(StuckNote.NEXT_BRANCH, SEPARATOR)
+                    .replace(StuckNote.END_OF_NAME, PLAIN_END_OF_NAME)
                     .replaceAll(ERROR, "");
         }
         return new StuckTransactions(
@@ -109,7 +96,7 @@ public record StuckTransactions(String shape, long count, AttentionCause.Example
     private AttentionCause cause(String participant, String answer) {
         String name = "Participant '" + participant + "' ";
         AttentionCause.Example example = new AttentionCause.Example(oldest.id(), oldest.since(), errorOf(participant));
-        if (answer.startsWith("no participant")) {
+        if (answer.startsWith(StuckNote.UNREGISTERED)) {
             return new AttentionCause(
                     name + "is not registered at the coordinator", Kind.REPAIR, participant, count, example);
         }
@@ -121,12 +108,11 @@ public record StuckTransactions(String shape, long count, AttentionCause.Example
         return new AttentionCause(name + "refuses the decision with " + answer, kind, participant, count, example);
     }
 
-    /** Returns the part of the oldest note that is about this participant. */
+    /** Returns the last error of this participant in the oldest note. */
     private String errorOf(String participant) {
-        String label = " (" + participant + END_OF_NAME;
-        return Stream.of(oldest.error().split(NEXT_BRANCH, -1))
-                .filter(part -> part.contains(label))
-                .map(part -> part.substring(part.indexOf(label) + label.length()))
+        return StuckNote.branches(oldest.error()).stream()
+                .filter(branch -> branch.participant().equals(participant))
+                .map(TxnDetails.Branch::lastResult)
                 .findFirst()
                 .orElse(oldest.error());
     }

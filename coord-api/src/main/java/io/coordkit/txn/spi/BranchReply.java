@@ -110,7 +110,8 @@ public sealed interface BranchReply {
         PAYLOAD_MISMATCH,
         /**
          * The branch has already ended without the coordinator, and contrary to its decision. Or a stored procedure may
-         * have committed only a part of the branch. An operator must check the data.
+         * have committed only a part of the branch. Or a participant of sagas has lost the record of an action that it
+         * must undo. An operator must check the data.
          */
         HEURISTIC,
         /**

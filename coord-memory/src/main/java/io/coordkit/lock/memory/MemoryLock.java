@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -88,19 +89,19 @@ final class MemoryLock {
         return MemoryStore.shorter(Duration.ofNanos(Math.max(1, left)), ttl.dividedBy(RETRIES_PER_TTL));
     }
 
-    /** Renews the lock of this holder for the given time. Returns null, or the reason why the renewal is refused. */
-    @Nullable
-    String extend(MemoryRequest holder, Duration time, long now) {
+    /** Returns why this holder has lost the lock; empty if it has not. */
+    Optional<String> whyLost(MemoryRequest holder, long now) {
         removeExpired(now);
         Entry entry = queue.get(holder);
         if (entry == null || entry.grant == 0) {
-            return "the lock has expired or was deleted in memory, and another client may have it";
+            return Optional.of("the lock has expired or was deleted in memory, and another client may have it");
         }
-        if (entry.revoked != null) {
-            return "it was released by force: " + entry.revoked;
-        }
-        entry.expiresAt = now + time.toNanos();
-        return null;
+        return Optional.ofNullable(entry.revoked).map(reason -> "it was released by force: " + reason);
+    }
+
+    /** Renews the lock of a holder that has not lost it, for the given time. */
+    void extend(MemoryRequest holder, Duration time, long now) {
+        Objects.requireNonNull(queue.get(holder)).expiresAt = now + time.toNanos();
     }
 
     /** The states of the readers that have the lock, or that of the other holder. */

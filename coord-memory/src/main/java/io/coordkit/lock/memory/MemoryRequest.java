@@ -9,6 +9,7 @@ import io.coordkit.lock.spi.ClientNames;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -85,6 +86,15 @@ final class MemoryRequest implements Candidacy {
     public CompletionStage<Renewal> keepFor(Duration time) {
         try {
             return CompletableFuture.completedStage(store.renew(this, time));
+        } catch (BackendUnreachableException e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        try {
+            return CompletableFuture.completedStage(store.whyLost(this));
         } catch (BackendUnreachableException e) {
             return CompletableFuture.failedStage(e);
         }

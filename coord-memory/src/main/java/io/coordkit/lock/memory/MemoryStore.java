@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -63,12 +65,20 @@ final class MemoryStore {
     }
 
     synchronized Renewal renew(MemoryRequest candidacy, Duration time) {
+        Optional<String> lost = whyLost(candidacy);
+        if (lost.isPresent()) {
+            return new Renewal.Gone(lost.get());
+        }
+        Objects.requireNonNull(locks.get(candidacy.key())).extend(candidacy, time, nanoTicker.getAsLong());
+        return new Renewal.Extended(time);
+    }
+
+    synchronized Optional<String> whyLost(MemoryRequest candidacy) {
         requireUp();
         MemoryLock lock = locks.get(candidacy.key());
-        String refusal = lock == null
-                ? "the lock was deleted from memory"
-                : lock.extend(candidacy, time, nanoTicker.getAsLong());
-        return refusal == null ? new Renewal.Extended(time) : new Renewal.Gone(refusal);
+        return lock == null
+                ? Optional.of("the lock was deleted from memory")
+                : lock.whyLost(candidacy, nanoTicker.getAsLong());
     }
 
     synchronized Runnable abandon(MemoryRequest candidacy) {

@@ -5,6 +5,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -147,6 +148,13 @@ final class FaultyCandidacy implements Candidacy {
                 .thenApply(kept -> endless || fault == LockFault.L70_EXTENSIONS_OF_LOST_LOCKS_SUCCEED
                         ? new Renewal.Extended(time)
                         : kept);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        return fault == LockFault.L75_POLLS_FIND_NO_LOSS
+                ? CompletableFuture.completedStage(Optional.empty())
+                : inner.poll();
     }
 
     @Override

@@ -15,10 +15,13 @@ import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.memory.MemoryLocks;
-import io.coordkit.observe.CoordObserver;
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.observe.CoordEvent.LockCallFailed;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
@@ -30,9 +33,11 @@ class LeaseTest {
     private final MemoryLocks store = MemoryLocks.under(time);
     private final DelegatingBackend wire = new DelegatingBackend(store.backend());
     private final LockClient other = store.connect();
-    private final LockClient client = Locks.on(
-            wire, LockOptions.DEFAULTS, new LockRuntime(time, Executors.newCachedThreadPool(), CoordObserver.NONE));
+    private final List<CoordEvent> events = new CopyOnWriteArrayList<>();
+    private final LockClient client =
+            Locks.on(wire, LockOptions.DEFAULTS, new LockRuntime(time, Executors.newCachedThreadPool(), events::add));
     private final Mutex job = client.mutex("job").withLease(ofMinutes(1));
+    private final Mutex hourly = client.mutex("job").withLease(ofHours(1));
 
     @AfterEach
     void close() {
@@ -107,6 +112,56 @@ class LeaseTest {
                 .isInstanceOf(LockLostException.class)
                 .hasMessageContaining("it hangs");
         assertThat(other.mutex("job").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void poll_thatFailsIsNoLoss_andIsRepeated() throws Exception {
+        Hold hold = hourly.tryAcquire().orElseThrow();
+        other.admin().forceRelease("job", "it hangs");
+        store.stop();
+        time.advance(ofMinutes(10));
+        hold.check();
+        assertThat(events)
+                .anyMatch(event ->
+                        event instanceof LockCallFailed failed && failed.call().equals("poll"));
+        store.start();
+        time.advance(ofSeconds(3));
+        assertThatThrownBy(hold::check).hasMessageContaining("it hangs");
+    }
+
+    @Test
+    void poll_withoutAnAnswer_doesNotDelayTheRelease() throws Exception {
+        Hold hold = job.tryAcquire().orElseThrow();
+        wire.holdAnswers();
+        time.advance(ofSeconds(30));
+        hold.close();
+        assertThat(other.mutex("job").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void backendWithoutPolls_keepsItsLeases_andReportsNoFailure() throws Exception {
+        wire.omitPolls();
+        Hold hold = hourly.tryAcquire().orElseThrow();
+        time.advance(ofMinutes(10));
+        hold.check();
+        assertThat(events).doesNotHaveAnyElementsOfTypes(LockCallFailed.class);
+    }
+
+    @Test
+    void forcedRelease_leavesTheRestOfTheLeaseToOnLost() throws Exception {
+        Hold hold = hourly.tryAcquire().orElseThrow();
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        hold.onLost(stopped::join);
+        try {
+            other.admin().forceRelease("job", "it hangs");
+            time.advance(ofSeconds(10));
+            assertThat(hold.isHeld()).isFalse();
+            time.advance(ofMinutes(10));
+            assertThat(isTakenForLong()).isTrue();
+        } finally {
+            stopped.complete(null);
+        }
+        Patiently.await("the release", ofSeconds(20), () -> !isTakenForLong());
     }
 
     @Test

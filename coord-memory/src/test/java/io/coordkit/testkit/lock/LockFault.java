@@ -26,9 +26,9 @@ enum LockFault {
     /** Shows wherever a loss has to be noticed. */
     L10_RENEWALS_OF_LOST_LOCKS_SUCCEED("L20", "L21", "L42", "L44", "L47", "L48"),
     /** Shows wherever the old holder of a lost lock closes its hold. */
-    L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56", "L70"),
+    L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56", "L70", "L75"),
     /** Shows wherever a single remaining waiter must be woken. */
-    L12_A_LONE_WAITER_IS_NOT_WOKEN("L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65"),
+    L12_A_LONE_WAITER_IS_NOT_WOKEN("L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75"),
     L13_A_LEAVING_WAITER_KEEPS_ITS_WAKE_UP,
     L14_IGNORES_CASE,
     L15_ACCEPTS_ANY_NAME,
@@ -71,11 +71,11 @@ enum LockFault {
     L44_A_LEADER_IS_NOT_INTERRUPTED("L20"),
     L45_NOBODY_EVER_WAITS,
     L46_THE_LIST_IGNORES_THE_PREFIX,
-    /** Readers and writers are released in the same way. */
-    L47_A_FORCED_RELEASE_IS_IMMEDIATE("L74"),
-    /** Readers and writers are released in the same way. */
-    L48_AN_IMMEDIATE_RELEASE_DOES_NOTHING("L74"),
-    L49_FREE_LOCKS_ARE_HELD_BY_NOBODY("L45", "L47", "L73", "L74"),
+    /** Readers, writers and leases are released in the same way. */
+    L47_A_FORCED_RELEASE_IS_IMMEDIATE("L74", "L75"),
+    /** Readers, writers and leases are released in the same way. */
+    L48_AN_IMMEDIATE_RELEASE_DOES_NOTHING("L74", "L75"),
+    L49_FREE_LOCKS_ARE_HELD_BY_NOBODY("L45", "L47", "L73", "L74", "L75"),
     /** Readers and writers are in two queues. */
     L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74"),
     L51_EACH_READER_HAS_A_TOKEN_OF_ITS_OWN("L56", "L73"),
@@ -92,23 +92,24 @@ enum LockFault {
     L60_A_THREAD_RUNS_UNTIL_THE_CLIENT_IS_CLOSED,
     L61_AS_LOCK_IGNORES_INTERRUPTS,
     /** Shows wherever a lock must stay taken although nobody renews it. */
-    L62_THE_STORE_DOES_NOT_HEAR_OF_LEASES("L65", "L66", "L68", "L69", "L70"),
+    L62_THE_STORE_DOES_NOT_HEAR_OF_LEASES("L65", "L66", "L68", "L69", "L70", "L75"),
     /** Shows wherever a client waits for a lease to end. */
     L63_A_LEASE_NEVER_ENDS("L62"),
     /** Shows wherever a closed lease is acquired again. */
-    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68"),
+    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68", "L75"),
     /** The store gets the same request for an extension. */
     L65_A_CLOSED_HOLD_FREES_THE_LOCK("L66", "L68", "L69", "L70", "L71"),
     L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS,
     /** Shows wherever the times of a lease matter. */
-    L67_A_LEASE_IS_FORCED_INTO_ITS_RANGE("L62", "L65", "L66", "L71"),
+    L67_A_LEASE_IS_FORCED_INTO_ITS_RANGE("L62", "L65", "L66", "L71", "L75"),
     L68_THE_STORE_DOES_NOT_HEAR_OF_LATER_ENDS,
     L69_AN_UNANSWERED_EXTENSION_COUNTS,
-    L70_EXTENSIONS_OF_LOST_LOCKS_SUCCEED,
+    L70_EXTENSIONS_OF_LOST_LOCKS_SUCCEED("L75"),
     L71_AN_EXTENSION_DROPS_THE_MINIMUM_TIME,
     L72_NOBODY_WAITS_FOR_A_RELEASE,
     L73_ONLY_THE_FIRST_READER_IS_SHOWN("L74"),
-    L74_A_FORCED_RELEASE_DOES_NOTHING("L47");
+    L74_A_FORCED_RELEASE_DOES_NOTHING("L47", "L75"),
+    L75_POLLS_FIND_NO_LOSS;
 
     private final String mayShowIn;
 

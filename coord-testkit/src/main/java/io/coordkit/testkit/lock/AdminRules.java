@@ -38,7 +38,7 @@ abstract class AdminRules extends SemaphoreRules {
      * Returns whether the backend has no admin functions. If it has none, checks that {@code LockClient.admin} is
      * refused, and records the rule as not promised.
      */
-    private boolean hasNoAdmin(String rule) {
+    boolean hasNoAdmin(String rule) {
         LockBackend backend = backend();
         if (backend.admin().isPresent()) {
             return false;

@@ -29,6 +29,7 @@ final class DelegatingBackend implements LockBackend {
     private volatile boolean renewalsCut;
     private volatile boolean allCut;
     private volatile boolean throwing;
+    private volatile boolean pollsOmitted;
     private volatile Runnable onRequest = () -> {};
     private volatile Consumer<Candidacy> onPending = candidacy -> {};
     private volatile Consumer<Candidacy> onRenewed = candidacy -> {};
@@ -50,6 +51,11 @@ final class DelegatingBackend implements LockBackend {
     void cutAll() {
         allCut = true;
         renewalsCut = true;
+    }
+
+    /** From now on, behaves like a backend that does not override {@link Candidacy#poll}. */
+    void omitPolls() {
+        pollsOmitted = true;
     }
 
     /** Sets whether every call throws an exception, like a client library that was shut down. */
@@ -91,7 +97,7 @@ final class DelegatingBackend implements LockBackend {
         delay = by;
     }
 
-    /** From now on, holds back the store's answers to lock requests and extensions. */
+    /** From now on, holds back the store's answers to lock requests, extensions and polls. */
     void holdAnswers() {
         answersHeld = new CompletableFuture<>();
     }
@@ -231,6 +237,15 @@ final class DelegatingBackend implements LockBackend {
                     .keepFor(time)
                     .thenCombine(answersHeld, (answer, arrived) -> answer)
                     .thenCompose(answer -> lost ? noAnswer() : CompletableFuture.completedStage(answer));
+        }
+
+        @Override
+        public CompletionStage<Optional<String>> poll() {
+            if (pollsOmitted) {
+                return Candidacy.super.poll();
+            }
+            throwIfThrowing();
+            return allCut ? noAnswer() : candidacy.poll().thenCombine(answersHeld, (answer, arrived) -> answer);
         }
 
         @Override

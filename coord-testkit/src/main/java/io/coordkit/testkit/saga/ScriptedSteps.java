@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.SagaContext;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -49,7 +50,7 @@ final class ScriptedSteps implements SagaEndpoint {
     /** All calls that have begun, in their order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
 
-    /** The result that each compensation of a local or an outside step has got, by the name of the step. */
+    /** The result that each compensation of a local, outside or signal step has got, by the name of the step. */
     final Map<String, String> undone = new ConcurrentHashMap<>();
 
     final List<SagaCall> remoteActions = new CopyOnWriteArrayList<>();
@@ -96,6 +97,18 @@ final class ScriptedSteps implements SagaEndpoint {
                 Codec.text(),
                 (step, input) -> call(name),
                 (step, input, result) -> undo(name, result));
+    }
+
+    static SagaSignal<String> signal(String name) {
+        return SagaSignal.named(name, Codec.text());
+    }
+
+    /** Returns a step that waits for a signal. Its only call is its compensation. */
+    SagaStep<String, String> waitFor(String name, Duration timeout) {
+        return SagaStep.signal(signal(name), timeout, (step, input, value) -> {
+            write(step.connection(), step.sagaId(), "undo " + name);
+            undo(name, value);
+        });
     }
 
     /** Sets what a call does. The script gets the number of the attempt, from 1. */

@@ -200,4 +200,18 @@ public abstract class SagaParticipantContract extends SagaParticipantFixture {
                     .isTrue();
         }
     }
+
+    @Test
+    final void R13_aCompensationWhoseDoneActionIsUnknownIsRefused() throws Exception {
+        SagaEndpoint participant = participant();
+        SagaCall ofDoneAction = step.withActionDone(true);
+        assertRefused(get(participant.compensate(ofDoneAction)), Code.HEURISTIC);
+        assertRefused(get(participant.compensate(ofDoneAction.withRepeat(true))), Code.HEURISTIC);
+        assertThat(effects(step)).isEmpty();
+
+        assertThat(get(participant.act(apples)).reply()).isEqualTo(DONE);
+        assertThat(get(participant.compensate(ofDoneAction))).isEqualTo(DONE);
+        assertThat(get(participant.compensate(ofDoneAction))).isEqualTo(DONE);
+        assertThat(effects(step)).containsExactly("action", "compensation");
+    }
 }

@@ -40,7 +40,8 @@ final class ToySagaParticipant implements SagaEndpoint {
         R9_DELETES_AT_ONCE,
         R10_ACCEPTS_OLD_CALLS,
         R11_ALLOWS_COMMITS,
-        R12_DROPS_EMPTY_RESULTS
+        R12_DROPS_EMPTY_RESULTS,
+        R13_IGNORES_THAT_THE_ACTION_IS_DONE
     }
 
     record Row(TryReply answer, String request) {}
@@ -90,6 +91,9 @@ final class ToySagaParticipant implements SagaEndpoint {
     public CompletionStage<BranchReply> compensate(SagaCall call) {
         Callable<TryReply> work = () -> {
             Row row = rows.get(key(call));
+            if (row == null && call.isActionDone() && fault != Fault.R13_IGNORES_THAT_THE_ACTION_IS_DONE) {
+                return refuse(Code.HEURISTIC);
+            }
             if (row != null && row.answer().reply() instanceof BranchReply.Done) {
                 inTransaction(connection -> {
                     business.compensation(

@@ -10,6 +10,7 @@ import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.TestSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,9 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -184,8 +187,12 @@ class SnowflakeIdsTest {
         assertThat(Thread.interrupted()).isTrue();
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, TestSize.of(3, 10));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @MethodSource("seeds")
     void whateverTheClockDoes_idsAscend(long seed) {
         Random random = new Random(seed);
         IdGenerator ids = generator();

@@ -2,6 +2,7 @@ package io.coordkit.codec;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
@@ -85,6 +86,16 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
     }
 
     @Override
+    @Nullable
+    Object tree(String json) throws IOException {
+        return new ObjectMapper()
+                .readerFor(Object.class)
+                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .readValue(json);
+    }
+
+    @Override
     MapperView view(Class<?> type) throws IOException {
         return Jackson2Views.of(mapper, type);
     }
@@ -134,7 +145,7 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         }
     }
 
-    /** Refuses properties of the type {@code Class}, and notes the {@link #beans}. */
+    /** Refuses properties of the type {@code Class}, and notes the {@link #beans} and their properties. */
     private final class TypeCheck extends BeanDeserializerModifier {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
@@ -154,6 +165,7 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         @Override
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
+            builder.getProperties().forEachRemaining(property -> settable.add(property.getName()));
             if (builder.getBuildMethod() != null) {
                 beans.put(builder.getBuildMethod().getRawReturnType(), true);
             }

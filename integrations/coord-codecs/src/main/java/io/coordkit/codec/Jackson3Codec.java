@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.BeanDescription;
@@ -85,6 +86,16 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
     }
 
     @Override
+    @Nullable
+    Object tree(String json) {
+        return new ObjectMapper()
+                .readerFor(Object.class)
+                .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .readValue(json);
+    }
+
+    @Override
     MapperView view(Class<?> type) {
         return Jackson3Views.of(mapper, type);
     }
@@ -135,7 +146,7 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         }
     }
 
-    /** Refuses properties of the type {@code Class}, and notes the {@link #beans}. */
+    /** Refuses properties of the type {@code Class}, and notes the {@link #beans} and their properties. */
     private final class TypeCheck extends ValueDeserializerModifier {
         @Override
         public ValueDeserializer<?> modifyDeserializer(
@@ -155,6 +166,7 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         @Override
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription.Supplier bean, BeanDeserializerBuilder builder) {
+            builder.getProperties().forEachRemaining(property -> settable.add(property.getName()));
             if (builder.getBuildMethod() != null) {
                 beans.put(builder.getBuildMethod().getRawReturnType(), true);
             }

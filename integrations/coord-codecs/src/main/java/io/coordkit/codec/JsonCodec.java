@@ -2,10 +2,13 @@ package io.coordkit.codec;
 
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
+import io.coordkit.txn.internal.StrictReader;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The part of a JSON codec that is the same for Jackson 2 and 3. It uses the classes of neither. */
-abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
+abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     static final String NO_CLASS_NAMES = "A codec never reads the name of a class from data. For subtypes, use"
             + " @JsonTypeInfo(use = Id.NAME) with @JsonSubTypes";
 
@@ -23,13 +26,18 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
     private static final Logger log = LoggerFactory.getLogger(JsonCodec.class);
     private static final Codec<String> UTF_8 = Codec.text();
 
+    private final Type rootType;
     private final String typeName;
     private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
 
     /** The classes that the mapper reads property by property, and whether it can create them. */
     final Map<Class<?>, Boolean> beans = new ConcurrentHashMap<>();
 
+    /** The names of the properties that the mapper can set in those classes. */
+    final Set<String> settable = ConcurrentHashMap.newKeySet();
+
     JsonCodec(Type type) {
+        this.rootType = type;
         this.typeName = type.getTypeName();
     }
 
@@ -63,6 +71,9 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
             return value;
         }
     }
+
+    /** Reads any JSON as maps, lists and exact numbers, whatever the mapper allows. Refuses duplicate properties. */
+    abstract @Nullable Object tree(String json) throws IOException;
 
     abstract MapperView view(Class<?> type) throws IOException;
 
@@ -133,6 +144,16 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
         return JsonTokens.names(print(read(bytes), true)).containsAll(JsonTokens.names(UTF_8.read(bytes)));
     }
 
+    @Override
+    public final String format() {
+        return TypeDescription.of(this, rootType);
+    }
+
+    @Override
+    public final void requireStrict(byte[] bytes) throws IOException {
+        StrictJson.check(this, bytes);
+    }
+
     /** Jackson would refuse 19.0 for an integer too. */
     private void requireNoFractionLost(String json) throws IOException {
         try {
@@ -190,10 +211,14 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T> {
 
     /** Names only declared properties, because the keys of maps are data. */
     private String where(Stream<String> path) {
-        String names = path.filter(name -> beans.keySet().stream()
-                        .anyMatch(type -> layout(type).names().contains(name)))
-                .collect(Collectors.joining("."));
+        String names = path.filter(declaredNames()::contains).collect(Collectors.joining("."));
         return names.isEmpty() ? "" : " (property '" + names + "')";
+    }
+
+    final Set<String> declaredNames() {
+        return beans.keySet().stream()
+                .flatMap(bean -> layout(bean).names().stream())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     final ClassLayout layout(Class<?> type) {

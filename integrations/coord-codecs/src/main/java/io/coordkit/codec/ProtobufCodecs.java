@@ -1,10 +1,8 @@
 package io.coordkit.codec;
 
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.coordkit.txn.Codec;
-import java.io.IOException;
 
 /**
  * Codecs for protobuf messages. They need {@code com.google.protobuf:protobuf-java}, and are thread-safe.
@@ -22,12 +20,12 @@ public final class ProtobufCodecs {
      */
     public static <M extends MessageLite> Codec<M> of(Class<M> type) {
         Parser<? extends MessageLite> parser = defaultInstance(type).getParserForType();
-        return Codec.of(ProtobufCodecs::write, bytes -> type.cast(parser.parseFrom(bytes)));
+        return new ProtobufCodec<>(parser, bytes -> type.cast(parser.parseFrom(bytes)));
     }
 
     /** Returns the codec that reads with this parser, for example {@code Charge.parser()}. It needs no reflection. */
     public static <M extends MessageLite> Codec<M> of(Parser<M> parser) {
-        return Codec.of(ProtobufCodecs::write, parser::parseFrom);
+        return new ProtobufCodec<>(parser, parser::parseFrom);
     }
 
     private static MessageLite defaultInstance(Class<? extends MessageLite> type) {
@@ -39,21 +37,5 @@ public final class ProtobufCodecs {
                             + " generated, or pass its parser",
                     e);
         }
-    }
-
-    private static byte[] write(MessageLite message) {
-        String name = message.getClass().getName();
-        if (!message.isInitialized()) {
-            throw new IllegalArgumentException(name + " cannot be written, because a required field is not set");
-        }
-        byte[] bytes = new byte[message.getSerializedSize()];
-        CodedOutputStream output = CodedOutputStream.newInstance(bytes);
-        output.useDeterministicSerialization();
-        try {
-            message.writeTo(output);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(name + " cannot be written", e);
-        }
-        return bytes;
     }
 }

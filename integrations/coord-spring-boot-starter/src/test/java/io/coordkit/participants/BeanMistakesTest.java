@@ -6,12 +6,16 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.coordkit.ConfigurationException;
 import io.coordkit.spring.OnCancel;
 import io.coordkit.spring.OnConfirm;
+import io.coordkit.spring.OnConfirmList;
 import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.tcc.ConfirmList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -104,6 +108,31 @@ class BeanMistakesTest {
     }
 
     @Participant(name = "stock")
+    static class ListOfOthers extends BeanStartTest.Echo<String> {
+        @OnConfirmList
+        void sellAll(List<Long> requests) {}
+    }
+
+    @Participant(name = "stock")
+    static class ListWithOtherResult extends BeanStartTest.Echo<String> {
+        @OnConfirmList
+        void sellAll(ConfirmList<String, Long> list) {}
+    }
+
+    @Participant(name = "stock")
+    static class ListWithCall extends BeanStartTest.Echo<String> {
+        @OnConfirmList
+        void sellAll(List<String> requests, BranchCall call) {}
+    }
+
+    @Participant(name = "stock")
+    static class AsyncList extends BeanStartTest.Echo<String> {
+        @OnConfirmList
+        @Async
+        void sellAll(List<String> requests) {}
+    }
+
+    @Participant(name = "stock")
     static class ClassAsRequest extends WithEnds {
         @OnTry
         void reserve(Class<?> request) {}
@@ -165,6 +194,10 @@ class BeanMistakesTest {
                 arguments(ClassAsRequest.class, "has no codec for java.lang.Class"),
                 arguments(ResultFirst.class, "Write the request first"),
                 arguments(ConfirmThatVotes.class, "Make it void"),
+                arguments(ListOfOthers.class, "a List of the requests"),
+                arguments(ListWithOtherResult.class, "and returns java.lang.String"),
+                arguments(ListWithCall.class, "exactly one parameter"),
+                arguments(AsyncList.class, "is asynchronous"),
                 arguments(BadName.class, "has the name 'eu/stock'"),
                 arguments(NoManager.class, "Set transactionManager of @Participant"),
                 arguments(OtherDatabase.class, "does not share a connection"));

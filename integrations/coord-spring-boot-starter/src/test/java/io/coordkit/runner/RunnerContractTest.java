@@ -50,14 +50,14 @@ class RunnerContractTest {
     }
 
     /**
-     * Spring Boot 3 repeats the matrix, so the databases divide the stacks between them. JTA runs on one database with
-     * each version of Hibernate. At full size, everything runs.
+     * Both starters run this test, so they divide the matrix. Each stack runs on one database with Spring Boot 3, and on
+     * the other one with Spring Boot 4. At full size, everything runs.
      */
     private static Stream<Stack> stacks(Server server) {
         boolean isBoot3 = SpringBootVersion.getVersion().startsWith("3.");
-        Stream<Stack> others =
-                TestSize.everyNth(isBoot3 ? Server.values().length : 1, server, List.of(Stack.values())).stream()
-                        .filter(stack -> TestSize.isFull() || !stack.hasJta());
+        int first = isBoot3 == (server == Server.POSTGRESQL) ? 0 : 1;
+        Stream<Stack> others = TestSize.everyNth(2, first, List.of(Stack.values())).stream()
+                .filter(stack -> TestSize.isFull() || !stack.hasJta());
         boolean addsJta = !TestSize.isFull() && isBoot3 == (server == Server.MARIADB);
         return addsJta ? Stream.concat(others, Stream.of(Stack.JTA)) : others;
     }

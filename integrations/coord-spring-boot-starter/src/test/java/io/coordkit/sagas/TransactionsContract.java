@@ -10,11 +10,18 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_SUPPORTS;
 
 import io.coordkit.outbox.Inbox;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaRun;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.saga.SignalOutcome;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.RefusedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,6 +68,39 @@ abstract class TransactionsContract extends RunningApplication {
         assertNeverRuns("before");
         assertNeverRuns("after");
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    @Test
+    void signal_commitsWithTheCaller_andItsCompensationWithTheSaga() throws InterruptedException {
+        SagaSignal<String> paid = SagaSignal.named("paid", Codec.text());
+        AtomicInteger attempts = new AtomicInteger();
+        Saga<String> saga = Saga.named("webhook", 1, Codec.text())
+                .step(SagaStep.signal(paid, Duration.ofHours(1), (step, input, payment) -> {
+                    save("refund " + attempts.incrementAndGet());
+                    if (attempts.get() == 1) {
+                        throw new IllegalStateException("not yet");
+                    }
+                }))
+                .step(SagaStep.sleep("cool-off", Duration.ofHours(1)));
+        SagaRun run = sagas().register(saga).start(saga, "signal", "");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> sagas().signalInTransaction("signal", paid, "outside"))
+                .withMessageContaining("no transaction");
+        in(PROPAGATION_REQUIRED, status -> {
+            sagas().signalInTransaction("signal", paid, "rolled back");
+            status.setRollbackOnly();
+        });
+        in(PROPAGATION_REQUIRED, status -> {
+            save("paid");
+            assertThat(sagas().signalInTransaction("signal", paid, "committed")).isEqualTo(SignalOutcome.ACCEPTED);
+        });
+
+        assertThat(run.cancel("returned")).isTrue();
+
+        assertThat(run.await(PATIENCE).state()).isEqualTo(SagaState.COMPENSATED);
+        assertThat(List.of("paid", "refund 1", "refund 2"))
+                .filteredOn(this::isSaved)
+                .containsExactly("paid", "refund 2");
     }
 
     @Test

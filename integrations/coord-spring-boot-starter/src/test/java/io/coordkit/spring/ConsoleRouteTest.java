@@ -152,6 +152,7 @@ class ConsoleRouteTest {
         try (ConfigurableApplicationContext context = start(
                 Application.class,
                 "coordkit.console.read-only=false",
+                "coordkit.console.show-data=true",
                 "spring.application.name=web-shop",
                 "management.server.address=127.0.0.1",
                 "management.server.port=0",
@@ -170,7 +171,8 @@ class ConsoleRouteTest {
                             "operator",
                             send(request("ada", console + "api/console")).body()))
                     .isEqualTo("ada");
-            assertThat(send(request("ada", console + "api/console")).body()).contains("\"application\":\"web-shop\"");
+            assertThat(send(request("ada", console + "api/console")).body())
+                    .contains("\"application\":\"web-shop\"", "\"showsData\":true");
             assertThat(field(
                             "address",
                             send(request("ada", console + "api/stores")).body()))
@@ -227,7 +229,7 @@ class ConsoleRouteTest {
     void consoleThatCannotBeServed_failsTheStart() {
         new WebApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(ConsoleAutoConfiguration.class))
-                .withClassLoader(new FilteredClassLoader("io.coordkit.console"))
+                .withClassLoader(new FilteredClassLoader("com.fasterxml.jackson.core"))
                 .withPropertyValues(ENABLED)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("io.coordkit:coord-console"));
         new ReactiveWebApplicationContextRunner()

@@ -1,17 +1,28 @@
 package io.coordkit.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.outbox.Outbox;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Tcc;
+import io.coordkit.txn.outbox.SqlOutbox;
+import io.coordkit.txn.saga.SqlSagas;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,6 +70,76 @@ class EndpointTest {
                 .findFirst()
                 .orElseThrow()
                 .invoke(new InvocationContext(SecurityContext.NONE, arguments));
+    }
+
+    /** The answer as plain maps and lists, which is what JMX and JSON make of it. */
+    @SuppressWarnings("unchecked")
+    private static Map<String, Map<String, Object>> show(ApplicationContext context) {
+        return (Map<String, Map<String, Object>>) requireNonNull(operations(context)
+                .findFirst()
+                .orElseThrow()
+                .invoke(new InvocationContext(SecurityContext.NONE, Map.of())));
+    }
+
+    private static void fail() {
+        throw new IllegalStateException("refused by db://app:hush@host");
+    }
+
+    @Test
+    @SuppressWarnings("try") // closing one pool early stands for its outage
+    void sagasAndMessages_areShownWithoutTheirData_andOneStoreThatIsDownHidesNoOther() {
+        Saga<String> order = Saga.named("order", 1, Codec.text()).then(SagaStep.local("pack", (step, in) -> fail()));
+        try (HikariDataSource ofSagas = pool("endpoint_sagas");
+                HikariDataSource ofMessages = pool("endpoint_messages")) {
+            runner.withBean(
+                            Sagas.class,
+                            () -> SqlSagas.builder(ofSagas)
+                                    .maxAttempts(1)
+                                    .open()
+                                    .register(order))
+                    .withBean(Outbox.class, () -> SqlOutbox.builder(ofMessages).open())
+                    .run(context -> {
+                        context.getBean(Sagas.class)
+                                .start(order, "order-1", "Ayse")
+                                .await(PATIENCE);
+                        Outbox outbox = context.getBean(Outbox.class);
+                        outbox.inTransaction(connection -> {
+                            for (int i = 0; i < 101; i++) {
+                                outbox.send("mail", "k", Codec.text(), "Ayse");
+                            }
+                            return "";
+                        });
+                        outbox.deliverTo("mail", message -> fail());
+                        Patiently.await(
+                                "a delivery fails",
+                                PATIENCE,
+                                () -> outbox.admin().backlogs().get(0).blocked() > 0);
+
+                        Map<String, Map<String, Object>> shown = show(context);
+                        assertThat(shown)
+                                .containsOnlyKeys("locks", "ids", "unfinishedTransactions", "sagas", "messages");
+                        assertThat(shown.toString()).doesNotContain("Ayse", "hush");
+                        for (String section : List.of("sagas", "messages")) {
+                            assertThat(String.valueOf(shown.get(section)))
+                                    .contains("needingAttention=1,", "lastError=refused by db://***@host");
+                        }
+                        assertThat(String.valueOf(shown.get("sagas")))
+                                .contains("id=order-1", "state=running", "step=pack", "needsAttention=true");
+                        assertThat(shown.get("messages"))
+                                .extractingByKey("unfinished", LIST)
+                                .hasSize(100);
+
+                        ofSagas.close();
+                        assertThat(show(context).get("sagas")).containsOnlyKeys("error");
+                        assertThat(show(context).get("messages")).containsKey("unfinished");
+                    });
+        }
+    }
+
+    private static HikariDataSource pool(String database) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(Servers.shared().h2().createDatabase(database));
+        return pool;
     }
 
     @Test

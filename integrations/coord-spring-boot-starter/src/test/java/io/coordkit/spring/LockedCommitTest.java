@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockAdmin;
+import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -143,6 +145,24 @@ class LockedCommitTest {
                     }))
                     .isInstanceOf(LockLostException.class);
             assertThat(commits).hasValue(0);
+        }
+    }
+
+    @Test
+    void forcedRelease_stopsAMethodWithALease_andFreesItsLock() {
+        try (LockedApplication quick =
+                new LockedApplication(List.of("coordkit.locks.ttl=1s"), EarlyManager.class, Stock.class)) {
+            LockAdmin admin = quick.bean(LockClient.class).admin();
+            assertThatThrownBy(() -> quick.bean(Stock.class).inOwnTransaction(id, null, hold -> {
+                        assertThatThrownBy(() -> {
+                                    admin.forceRelease(hold.name(), "it hangs");
+                                    Thread.sleep(5_000);
+                                })
+                                .isInstanceOf(InterruptedException.class);
+                    }))
+                    .isInstanceOf(LockLostException.class)
+                    .hasMessageContaining("it hangs");
+            quick.awaitFree("sale:" + id);
         }
     }
 

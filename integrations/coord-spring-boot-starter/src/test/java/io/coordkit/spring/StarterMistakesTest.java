@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.id.IdGenerator;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Locks;
@@ -13,8 +12,6 @@ import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.spring.internal.RequiredBoot;
 import io.coordkit.spring.internal.StoreHealth;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.TwoPhase;
 import io.lettuce.core.RedisClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +32,6 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
@@ -118,7 +114,7 @@ class StarterMistakesTest {
                                 .isInstanceOf(LockUnreachableException.class);
                         assertThat(context.getBean(StoreHealth.class).check().isUp())
                                 .isFalse();
-                        assertThat(endpoint(context).show())
+                        assertThat(new CoordkitEndpoint(context).show())
                                 .hasEntrySatisfying(
                                         "locks", message -> assertThat(message).isInstanceOf(String.class))
                                 .containsEntry("ids", List.of());
@@ -138,14 +134,6 @@ class StarterMistakesTest {
         }
     }
 
-    private static CoordkitEndpoint endpoint(ApplicationContext context) {
-        return new CoordkitEndpoint(
-                context.getBeanProvider(LockClient.class),
-                context.getBeanProvider(IdGenerator.class),
-                context.getBeanProvider(Tcc.class),
-                context.getBeanProvider(TwoPhase.class));
-    }
-
     @Test
     void severalLockClients_letTheApplicationStart() {
         runner.withConfiguration(AutoConfigurations.of(IntegrationAutoConfiguration.class))
@@ -153,7 +141,7 @@ class StarterMistakesTest {
                 .withBean("second", LockClient.class, () -> Locks.open("memory:second"))
                 .run(context -> {
                     assertThat(context).hasNotFailed();
-                    assertThat(endpoint(context).show()).doesNotContainKey("locks");
+                    assertThat(new CoordkitEndpoint(context).show()).doesNotContainKey("locks");
                 });
     }
 

@@ -20,11 +20,13 @@ import org.springframework.core.env.Environment;
 @ConditionalOnCoordkit
 class ConsoleAutoConfiguration {
     static final String ENABLED = "coordkit.console.enabled";
-    static final String MODULE = "io.coordkit.console.CoordConsole";
+
+    /** The starter brings {@code coord-console} without Jackson 2. An application that adds the module gets both. */
+    static final String JACKSON = "com.fasterxml.jackson.core.JsonFactory";
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnProperty(name = ENABLED, havingValue = "true")
-    @ConditionalOnClass(name = MODULE)
+    @ConditionalOnClass(name = JACKSON)
     @ConditionalOnMissingClass("org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration")
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     static class WithoutActuator {
@@ -36,11 +38,11 @@ class ConsoleAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnProperty(name = ENABLED, havingValue = "true")
-    @ConditionalOnMissingClass(MODULE)
-    static class WithoutModule {
+    @ConditionalOnMissingClass(JACKSON)
+    static class WithoutJackson {
         @Bean
         static BeanFactoryPostProcessor coordkitConsoleIsMissing() {
-            return refusal("the console is not on the class path. Add the dependency io.coordkit:coord-console");
+            return refusal("the console needs jackson-core 2. Add the dependency io.coordkit:coord-console");
         }
     }
 

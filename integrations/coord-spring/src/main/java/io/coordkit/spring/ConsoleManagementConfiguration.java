@@ -12,7 +12,7 @@ import org.springframework.core.env.Environment;
 /** Serves the console beside the actuator. Spring Boot loads this class into the context of the management port. */
 @ManagementContextConfiguration(proxyBeanMethods = false)
 @ConditionalOnCoordkit
-@ConditionalOnClass(name = ConsoleAutoConfiguration.MODULE)
+@ConditionalOnClass(name = ConsoleAutoConfiguration.JACKSON)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 class ConsoleManagementConfiguration {
     @Bean

@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
@@ -45,6 +46,7 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
 
     private final String path;
     private final String role;
+    private final boolean showsData;
     private final Supplier<ConsoleHandler> handler;
 
     /** Creates no bean, because the web server is created before the database is initialized. */
@@ -57,9 +59,8 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
         if (role.isEmpty()) {
             throw new ConfigurationException(ROLE + " is empty. Name a role, or ** for all users who have logged in");
         }
-        boolean isReadOnly = properties
-                .bind(SpringSetting.TABLE.key(SpringSetting.CONSOLE_READ_ONLY), Boolean.class)
-                .orElse(SpringSetting.CONSOLE_READ_ONLY.byDefault());
+        boolean isReadOnly = flag(properties, SpringSetting.CONSOLE_READ_ONLY);
+        showsData = flag(properties, SpringSetting.CONSOLE_SHOW_DATA);
         ApplicationIdentity identity = ApplicationIdentity.ofRunning(
                 text(properties, "spring.application.name", ""),
                 () -> beans.getBeanProvider(CoordkitParts.class).stream()
@@ -71,7 +72,16 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
         addUrlPatterns(path + "/*");
         setDispatcherTypes(DispatcherType.REQUEST);
         setOrder(LOWEST_PRECEDENCE);
-        log.info("Serving the console at {}/ to users with the role {}. Read-only: {}", path, role, isReadOnly);
+        log.info(
+                "Serving the console at {}/ to users with the role {}. Read-only: {}. Shows data: {}",
+                path,
+                role,
+                isReadOnly,
+                showsData);
+    }
+
+    private static boolean flag(Binder properties, Setting<Boolean> setting) {
+        return properties.bind(SpringSetting.TABLE.key(setting), Boolean.class).orElse(setting.byDefault());
     }
 
     private static String text(Binder properties, String key, String byDefault) {
@@ -121,6 +131,7 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
                         request.getInputStream(),
                         request.getServerName() + ":" + request.getServerPort(),
                         user.getName(),
+                        showsData,
                         token != null && rest.equals(ConsoleHandler.API + "console") ? csrf(token) : Map.of()));
     }
 

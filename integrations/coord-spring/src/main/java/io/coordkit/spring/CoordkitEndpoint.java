@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -19,8 +20,8 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * Shows locks, ids and unfinished transactions. It also releases locks and retries transactions, but only if the
- * application sets {@code management.endpoint.coordkit.access} to {@code unrestricted}.
+ * Shows locks, ids, and unfinished transactions, sagas and messages. It also releases locks and retries transactions,
+ * but only if the application sets {@code management.endpoint.coordkit.access} to {@code unrestricted}.
  */
 @Endpoint(id = "coordkit", defaultAccess = Access.READ_ONLY)
 public final class CoordkitEndpoint {
@@ -30,21 +31,20 @@ public final class CoordkitEndpoint {
     private final ObjectProvider<IdGenerator> ids;
     private final ObjectProvider<Tcc> tcc;
     private final ObjectProvider<TwoPhase> twoPhase;
+    private final EndpointSections sections;
 
-    CoordkitEndpoint(
-            ObjectProvider<LockClient> locks,
-            ObjectProvider<IdGenerator> ids,
-            ObjectProvider<Tcc> tcc,
-            ObjectProvider<TwoPhase> twoPhase) {
-        this.locks = locks;
-        this.ids = ids;
-        this.tcc = tcc;
-        this.twoPhase = twoPhase;
+    CoordkitEndpoint(BeanFactory beans) {
+        this.locks = beans.getBeanProvider(LockClient.class);
+        this.ids = beans.getBeanProvider(IdGenerator.class);
+        this.tcc = beans.getBeanProvider(Tcc.class);
+        this.twoPhase = beans.getBeanProvider(TwoPhase.class);
+        this.sections = new EndpointSections(beans);
     }
 
     /**
-     * Returns up to 100 names of locks, the tags of all ids, and up to 100 unfinished transactions of each kind. If a
-     * store does not answer, the error message takes the place of its part.
+     * Returns up to 100 names of locks, the tags of all ids, and up to 100 unfinished transactions of each kind.
+     * For sagas and for messages, it returns up to 100 unfinished ones, and the causes of those that need attention. If
+     * a store does not answer, the error message takes the place of its part.
      */
     @ReadOperation
     public Map<String, Object> show() throws InterruptedException {
@@ -57,6 +57,7 @@ public final class CoordkitEndpoint {
         all.put(
                 "unfinishedTransactions",
                 services().flatMap(CoordkitEndpoint::unfinished).toList());
+        all.putAll(sections.show(MOST));
         return all;
     }
 

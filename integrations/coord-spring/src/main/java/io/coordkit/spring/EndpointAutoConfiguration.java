@@ -1,10 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.id.IdGenerator;
-import io.coordkit.lock.LockClient;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.TwoPhase;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -18,11 +14,7 @@ import org.springframework.context.annotation.Bean;
 public class EndpointAutoConfiguration {
 
     @Bean
-    CoordkitEndpoint coordkitEndpoint(
-            ObjectProvider<LockClient> locks,
-            ObjectProvider<IdGenerator> ids,
-            ObjectProvider<Tcc> tcc,
-            ObjectProvider<TwoPhase> twoPhase) {
-        return new CoordkitEndpoint(locks, ids, tcc, twoPhase);
+    CoordkitEndpoint coordkitEndpoint(BeanFactory beans) {
+        return new CoordkitEndpoint(beans);
     }
 }

@@ -9,7 +9,8 @@ import org.springframework.stereotype.Component;
 
 /**
  * Makes a class a bean, and a participant of Try-Confirm-Cancel transactions. The class has three steps: one method
- * each with {@link OnTry}, {@link OnConfirm} and {@link OnCancel}. The steps must be thread-safe.
+ * each with {@link OnTry}, {@link OnConfirm} and {@link OnCancel}. A method with {@link OnConfirmList} is
+ * optional. The steps must be thread-safe.
  *
  * <p><b>Promised:</b> each step runs on a thread of the participant, in a new transaction of the application's manager.
  * That transaction also writes the guard's row. So the step's writes to that database take effect once or not at all,

@@ -230,6 +230,13 @@ class EtcdQueueEntry {
         });
     }
 
+    /** Reads why this entry has lost its mutex; empty if it has not. The session's lease need not exist any more. */
+    final CompletableFuture<Optional<String>> poll() {
+        return session.calls()
+                .call("poll", () -> etcd.read(List.of(key())))
+                .thenApply(reply -> EtcdRenewals.whyLost(revision, reply.get(0).getKvs()));
+    }
+
     /** A key with a lease of its own can expire without a removal. So its tombstone is written in advance. */
     private CompletableFuture<Void> preventLatePuts() {
         if (!needsTombstone()) {

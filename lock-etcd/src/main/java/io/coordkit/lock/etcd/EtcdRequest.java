@@ -8,6 +8,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -144,6 +145,11 @@ final class EtcdRequest implements Candidacy {
             keptUntil = end;
             return renewal;
         });
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        return holder().poll();
     }
 
     @Override

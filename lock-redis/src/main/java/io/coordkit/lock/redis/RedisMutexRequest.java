@@ -5,6 +5,7 @@ import io.coordkit.lock.spi.Renewal;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -114,6 +115,14 @@ final class RedisMutexRequest extends RedisRequest {
     @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
         return backend.keep(keys(), holder(), leaseCalls.incrementAndGet(), time);
+    }
+
+    /** Calls of {@link #keepFor} are numbered from 1, so a call with the number 0 only reads. */
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        return backend.keep(keys(), holder(), 0, ttl())
+                .thenApply(
+                        answer -> answer instanceof Renewal.Gone gone ? Optional.of(gone.reason()) : Optional.empty());
     }
 
     @Override

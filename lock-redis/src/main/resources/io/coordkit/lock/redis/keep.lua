@@ -1,5 +1,5 @@
 -- Sets how long a mutex stays with its holder. The holder numbers these calls, and the lock's value has the number of
--- the latest one. So a call that arrives late or twice changes nothing.
+-- the latest one. So a call that arrives late or twice changes nothing. A poll has the number 0, and only reads.
 -- KEYS  1 lock
 -- ARGV  1 the holder ('CANDIDATE GRANT'), 2 number of this call, 3 time in ms
 -- Returns {1} if this holder has the lock, {0} if its key does not exist, {2} if it has another holder or grant, or

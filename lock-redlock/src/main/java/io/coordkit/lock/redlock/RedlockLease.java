@@ -5,6 +5,7 @@ import io.coordkit.lock.redlock.RedlockRenewals.Vote;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class RedlockLease {
     private static final Backoff RETRIES = Backoff.forFailures(Duration.ofMillis(100), Duration.ofSeconds(2));
+    /** The number of a call that only asks for the vote. */
+    private static final long POLL = 0;
 
     private final RedlockLockBackend backend;
     /** For each node, the number of the latest call. */
@@ -46,6 +49,27 @@ final class RedlockLease {
             });
         }
         return majorityCount.renewal(time);
+    }
+
+    /**
+     * Completes with the reasons if so many nodes have no valid vote for this request that it has lost its majority. A
+     * node that must not vote, for example after a restart, counts as silent. It gives the lock to no other request
+     * until the lease is over.
+     */
+    CompletionStage<Optional<String>> poll(RedlockRequest request) {
+        MajorityCount majorityCount = new MajorityCount(numbers.length);
+        for (int i = 0; i < numbers.length; i++) {
+            RedlockNode node = backend.nodes().get(i);
+            var unused = backend.withTimeout(node.keep(request.keys(), request.vote(), POLL, request.ttl()))
+                    .whenComplete((reply, failure) -> {
+                        if (reply != null && NodeAnswer.code(reply) != 1) {
+                            majorityCount.unknown(node, NodeAnswer.refusal(reply));
+                        } else {
+                            RedlockRenewals.count(majorityCount, node, reply, 1, failure);
+                        }
+                    });
+        }
+        return majorityCount.verdict();
     }
 
     /**

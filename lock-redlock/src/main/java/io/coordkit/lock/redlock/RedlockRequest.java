@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -208,6 +209,11 @@ final class RedlockRequest implements Candidacy {
             return CompletableFuture.failedStage(e);
         }
         return lease.keepFor(this, time);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        return lease.poll(this);
     }
 
     // ---- releases ---------------------------------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 -- Sets how long this node keeps its vote for the holder of a lease. The holder numbers these calls, and the vote has the
 -- number of the latest one. So a call that arrives late or twice changes nothing. This script never votes.
+-- A poll has the number 0. It only asks for the vote, whatever number that has.
 -- KEYS  1 marker, 2 lock
 -- ARGV  1 max TTL in ms, 2 number of nodes, 3 the vote ('ID VALUE'), 4 number of this call, 5 time in ms
 -- Returns the same as renew.lua for one holder. A vote with a higher number than this call counts as missing
@@ -24,4 +25,4 @@ if number > latest then
   redis.call('PEXPIRE', KEYS[2], ARGV[5])
   redis.call('SET', KEYS[2], vote .. ' #' .. ARGV[4], 'PX', ARGV[5])
 end
-return {1, number >= latest and 1 or 0}
+return {1, (number == 0 or number >= latest) and 1 or 0}

@@ -5,7 +5,9 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.TlsSettings;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
@@ -155,6 +157,32 @@ class RedlockLeaseTest {
         nodes.server(1).command("DEL", key);
         assertThat(join(request.keepFor(ofHours(1)))).isInstanceOf(Renewal.Gone.class);
         assertThat(left().subList(0, 2)).allMatch(Duration::isNegative);
+    }
+
+    @Test
+    void poll_changesNoVote_andReportsALossOnlyOnAMajority() {
+        join(request.request());
+        keepOnAll(ofHours(1));
+        nodes.server(0).command("DEL", key);
+        assertThat(join(request.poll())).isEmpty();
+        assertThat(left(0, key)).isNegative();
+        assertThat(left().subList(1, 3)).allMatch(left -> isAbout(left, ofHours(1)));
+        nodes.server(1).command("DEL", key);
+        assertThat(join(request.poll())).isPresent();
+    }
+
+    @Test
+    void poll_ofNodesThatWaitAfterALossOfData_isNoLoss() {
+        join(request.request());
+        keepOnAll(ofHours(1));
+        try {
+            nodes.server(0).command("FLUSHALL");
+            nodes.server(1).command("FLUSHALL");
+            assertThatThrownBy(() -> join(request.poll())).hasCauseInstanceOf(BackendUnreachableException.class);
+        } finally {
+            nodes.declareReady(0);
+            nodes.declareReady(1);
+        }
     }
 
     private void keepOnAll(Duration time) {

@@ -21,7 +21,7 @@ final class ForcedReleaseReasons {
     }
 
     /** Returns the answer for a request that no longer has its lock. */
-    static Renewal gone(Statements sql, LockRows rows, String id) throws SQLException {
+    static Renewal.Gone gone(Statements sql, LockRows rows, String id) throws SQLException {
         String prefix = prefix(id);
         return new Renewal.Gone(
                 sql.first(row -> SqlRequest.text(row.getBytes(1)), rows.text(FIND), LockRows.range(prefix))

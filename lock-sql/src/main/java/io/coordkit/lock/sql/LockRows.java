@@ -48,8 +48,9 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
             " WHERE expires_at >= {now} AND name = ? AND " + HolderColumn.IS_VALID + " AND last_grant = ?";
 
     private static final String RENEW = "UPDATE {table} SET expires_at = GREATEST(expires_at, {now} + ?)" + ONE_HELD;
+    private static final String FIND_HELD = "SELECT holder FROM {table}" + ONE_HELD;
     /** Locks the row, because a proxy may send other queries to a replica that lags behind. */
-    private static final String FIND_RENEWED = "SELECT holder FROM {table}" + ONE_HELD + " FOR UPDATE";
+    private static final String CONFIRM_HELD = FIND_HELD + " FOR UPDATE";
 
     /**
      * A repeated call keeps the end that it has set before. It still writes the row, because the first commit may be
@@ -168,9 +169,25 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
         String own = HolderColumn.pattern(request.id());
         // Some drivers do not count a row that already has the new value.
         boolean isRenewed = sql.update(text(RENEW), request.ttlMillis(), request.nameBytes(), own, request.grant()) == 1
-                || sql.first(row -> true, text(FIND_RENEWED), request.nameBytes(), own, request.grant())
-                        .isPresent();
+                || finds(CONFIRM_HELD, sql, request);
         return isRenewed ? request.renewed() : ForcedReleaseReasons.gone(sql, this, request.id());
+    }
+
+    /** Returns why a request has lost its lock; empty if it has not. Locks the row only to confirm a loss. */
+    final Optional<String> whyLost(Statements sql, SqlRequest request) throws SQLException {
+        return finds(FIND_HELD, sql, request) || finds(CONFIRM_HELD, sql, request)
+                ? Optional.empty()
+                : Optional.of(ForcedReleaseReasons.gone(sql, this, request.id()).reason());
+    }
+
+    private boolean finds(String query, Statements sql, SqlRequest request) throws SQLException {
+        return sql.first(
+                        row -> true,
+                        text(query),
+                        request.nameBytes(),
+                        HolderColumn.pattern(request.id()),
+                        request.grant())
+                .isPresent();
     }
 
     /**

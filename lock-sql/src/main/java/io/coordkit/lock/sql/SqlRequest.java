@@ -265,6 +265,12 @@ final class SqlRequest implements Candidacy {
         return database.callAsRenewal(session -> database.rows().keep(session, this, granted, call, whole));
     }
 
+    /** Uses the connection of renewals, because a job that hangs may have all other connections of the pool. */
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        return database.callAsRenewal(session -> database.rows().whyLost(session, this));
+    }
+
     Renewal renewed() {
         return new Renewal.Extended(ttl);
     }

@@ -56,12 +56,14 @@ class SqlWaitersTest {
             long began = System.nanoTime();
             long notifiedBefore = notified.statements.statements();
             long pollingBefore = polling.statements.statements();
+            int reservingBefore = polling.reserving.get();
             for (int i = 0; i < RELEASES; i++) {
                 notified.handOver();
                 Thread.sleep(MEASURED.dividedBy(RELEASES).toMillis());
             }
             long notifiedCost = notified.statements.statements() - notifiedBefore;
             long pollingCost = polling.statements.statements() - pollingBefore;
+            int reservingCost = polling.reserving.get() - reservingBefore;
             Duration measured = Duration.ofNanos(System.nanoTime() - began);
             System.out.printf(
                     Locale.ROOT,
@@ -77,15 +79,24 @@ class SqlWaitersTest {
             assertThat(polling.wakeUps)
                     .as("wake-ups although the lock was never free")
                     .hasValue(0);
-            assertThat(pollingCost)
+            long polls = pollingCost - reservingCost;
+            assertThat(polls)
                     .isPositive()
                     .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.LONGEST_POLL) + 1) * CLIENTS);
+            // A reservation takes two statements. All clients that poll at the same moment may renew it.
+            assertThat(reservingCost / 2L).isPositive().isLessThan(polls * 3 / 4);
         }
     }
 
     /** Clients that wait for a lock that another one holds, with a data source in common. */
     private static final class Crowd implements AutoCloseable {
-        private final WatchedDataSource statements = new WatchedDataSource();
+        private final AtomicInteger reserving = new AtomicInteger();
+        private final WatchedDataSource statements = new WatchedDataSource(sql -> {
+            if (sql.startsWith("SELECT name FROM") || sql.contains("SET reserved_until")) {
+                reserving.incrementAndGet();
+            }
+            return sql;
+        });
         private final AtomicInteger wakeUps = new AtomicInteger();
         private final HikariDataSource pool;
         private final List<LockBackend> clients = new ArrayList<>();

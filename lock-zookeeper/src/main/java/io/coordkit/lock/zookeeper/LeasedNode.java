@@ -34,6 +34,7 @@ import org.apache.zookeeper.data.Stat;
  */
 final class LeasedNode {
     private static final Set<Code> CHANGED_MEANWHILE = EnumSet.of(Code.NONODE, Code.BADVERSION, Code.NODEEXISTS);
+    private static final String DELETED = "its node was deleted from ZooKeeper";
 
     private final ZooKeeperCalls calls;
     private final String queue;
@@ -66,14 +67,24 @@ final class LeasedNode {
         return node.call(calls::read)
                 .thenCombine(
                         clock,
-                        (found, touched) -> found.map(own -> state(own, touched))
-                                .orElseGet(() -> new Lost("its node was deleted from ZooKeeper")));
+                        (found, touched) ->
+                                found.map(own -> state(own, touched)).orElseGet(() -> new Lost(DELETED)));
+    }
+
+    /** Reads why the lock is lost; empty if it is not. Unlike {@link #read}, it needs no write for the leader's clock. */
+    CompletableFuture<Optional<String>> poll() {
+        return node.call(calls::read)
+                .thenApply(found -> found.isEmpty() ? Optional.of(DELETED) : whyRevoked(found.get()));
+    }
+
+    private static Optional<String> whyRevoked(Found own) {
+        return ZooKeeperPaths.revocation(own.answer()).map(reason -> "it was released by force: " + reason);
     }
 
     private State state(Found own, CuratorEvent touched) {
-        Optional<String> revocation = ZooKeeperPaths.revocation(own.answer());
-        if (revocation.isPresent()) {
-            return new Lost("it was released by force: " + revocation.get());
+        Optional<String> revoked = whyRevoked(own);
+        if (revoked.isPresent()) {
+            return new Lost(revoked.get());
         }
         Held held = new Held(own.name(), own.answer().getStat(), ZooKeeperCalls.timeOf(touched, queue));
         return held.left().filter(Duration::isNegative).isPresent() ? new Lost("its lease is over") : held;

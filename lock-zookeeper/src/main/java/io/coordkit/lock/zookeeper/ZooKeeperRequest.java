@@ -108,6 +108,14 @@ final class ZooKeeperRequest implements Candidacy {
     }
 
     @Override
+    public CompletionStage<Optional<String>> poll() {
+        LeasedNode leased = lease;
+        return leased == null
+                ? CompletableFuture.failedStage(new IllegalStateException("the lock has no lease"))
+                : backend.withTimeout(leased.poll());
+    }
+
+    @Override
     public CompletionStage<Void> abandon() {
         QueueEntry current = entry;
         LeasedNode leased = lease;

@@ -11,13 +11,16 @@ import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.tcc.ConfirmList;
 import io.coordkit.txn.tcc.StepContext;
-import io.coordkit.txn.tcc.TccSteps;
+import io.coordkit.txn.tcc.TccListSteps;
 import io.coordkit.txn.twophase.XaStep;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PrimitiveIterator;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jdbi.v3.core.Handle;
@@ -37,12 +40,15 @@ import org.jspecify.annotations.Nullable;
  * newer tokens. So confirm and cancel use neither locks nor tokens. This is safe, because they only complete or undo
  * the reservations of their own branch.
  */
-final class Reservations implements TccSteps<ReserveRequest, Void> {
+final class Reservations implements TccListSteps<ReserveRequest, Void> {
     /** The tag for the ids of reservation rows. */
     static final String ID_TAG = "reservation";
 
     /** The beginning of the names of all product locks. */
     static final String LOCK_PREFIX = "product:";
+
+    private static final String SELL =
+            "UPDATE products SET reserved = reserved - :quantity, sold = sold + :quantity WHERE sku = :sku";
 
     private final SqlFence fence;
     private final JournaledIds ids;
@@ -182,31 +188,42 @@ final class Reservations implements TccSteps<ReserveRequest, Void> {
 
     @Override
     public void onConfirm(StepContext step, ReserveRequest request, @Nullable Void none) {
-        move(
-                step,
-                request,
-                "SOLD",
-                "UPDATE products SET reserved = reserved - :quantity, sold = sold + :quantity WHERE sku = :sku");
+        mark(step.handle(), List.of(step.call()), "SOLD");
+        ofEach(step.handle(), request.getLinesList(), SELL);
+    }
+
+    /** Changes each product only once, however many of the orders have it. */
+    @Override
+    public void onConfirmList(ConfirmList<ReserveRequest, Void> list) {
+        mark(list.handle(), list.items().stream().map(ConfirmList.Item::call).toList(), "SOLD");
+        SortedMap<String, Line> sums = new TreeMap<>();
+        for (ReserveRequest request : list.requests()) {
+            request.getLinesList().forEach(line -> sums.merge(line.getSku(), line, Reservations::sum));
+        }
+        ofEach(list.handle(), List.copyOf(sums.values()), SELL);
+    }
+
+    private static Line sum(Line one, Line other) {
+        return one.toBuilder()
+                .setQuantity(Math.addExact(one.getQuantity(), other.getQuantity()))
+                .build();
     }
 
     @Override
     public void onCancel(StepContext step, ReserveRequest request, @Nullable Void none) {
-        move(
-                step,
-                request,
-                "CANCELLED",
+        mark(step.handle(), List.of(step.call()), "CANCELLED");
+        ofEach(
+                step.handle(),
+                request.getLinesList(),
                 "UPDATE products SET reserved = reserved - :quantity, available = available + :quantity"
                         + " WHERE sku = :sku");
     }
 
     /** The reservations of a branch are exactly the lines of its request, so they need not be read. */
-    private static void move(StepContext step, ReserveRequest request, String state, String counters) {
-        step.handle()
-                .execute(
-                        "UPDATE reservations SET state = ? WHERE gid = ? AND branch = ? AND state = 'RESERVED'",
-                        state,
-                        step.gid(),
-                        step.call().branch());
-        ofEach(step.handle(), request.getLinesList(), counters);
+    private static void mark(Handle handle, List<BranchCall> calls, String state) {
+        PreparedBatch batch = handle.prepareBatch(
+                "UPDATE reservations SET state = ? WHERE gid = ? AND branch = ? AND state = 'RESERVED'");
+        calls.forEach(call -> batch.add(state, call.gid(), call.branch()));
+        batch.execute();
     }
 }

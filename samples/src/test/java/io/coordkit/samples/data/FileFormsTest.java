@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.samples.service.StartupException;
+import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -158,7 +159,7 @@ class FileFormsTest {
     @Test
     void damagedFile_isReadOrRefused_andCausesNoOtherFailure() throws IOException {
         Random random = new Random(SEED);
-        for (int round = 0; round < 5_000; round++) {
+        for (int round = 0; round < TestSize.of(1_000, 5_000); round++) {
             byte[] content = new Form(random).write(randomOrders(random));
             for (int damage = random.nextInt(6); damage >= 0; damage--) {
                 int at = random.nextInt(content.length);

@@ -1,6 +1,7 @@
 package io.coordkit.samples.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.snowflake.SnowflakeIds;
@@ -16,14 +17,18 @@ import io.coordkit.samples.service.RefusalCodes;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.AfterEach;
@@ -69,5 +74,68 @@ class ReservationsTest {
                 confirm.rollback();
             }
         }
+    }
+
+    /** The confirms wait while a try of the last order keeps the participant's only thread. */
+    @Test
+    void listOfConfirms_sellsTheSumOfEachProduct() {
+        Stock stock = Stock.in(database);
+        stock.add(List.of(new ProductFile.Product("cup", 900, 10), new ProductFile.Product("tea", 250, 10)), Map.of());
+        CompletableFuture<Boolean> hasBegun = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        try (LockClient locks = Locks.open("memory:" + UUID.randomUUID());
+                IdGenerator ids = SnowflakeIds.fixedWorker(Reservations.ID_TAG, 1)) {
+            Reservations real =
+                    new Reservations(1, new JournaledIds(ids, IdJournal.in(database), System::nanoTime), false);
+            TccSteps<ReserveRequest, Void> steps = TccSteps.of(
+                    (step, request) -> {
+                        if (step.gid().equals("last")) {
+                            hasBegun.complete(true);
+                            mayEnd.join();
+                        }
+                        return real.onTry(step, request);
+                    },
+                    (step, request, none) -> fail("a single confirm"),
+                    real::onCancel,
+                    real::onConfirmList);
+            try (GuardedParticipant inventory = GuardedParticipant.on(database, Participants.INVENTORY, steps)
+                    .locking(locks, Duration.ofMinutes(1), Reservations::locks)
+                    .threads(1)
+                    .asksNobody()
+                    .open()) {
+                send(inventory, "first", Operation.TRY, 2, "cup", "tea").join();
+                send(inventory, "second", Operation.TRY, 3, "tea").join();
+                CompletableFuture<BranchReply> last = send(inventory, "last", Operation.TRY, 1, "tea");
+                assertThat(hasBegun).succeedsWithin(Duration.ofMinutes(1));
+                List<CompletableFuture<BranchReply>> answers = List.of(
+                        last,
+                        send(inventory, "first", Operation.CONFIRM, 2, "cup", "tea"),
+                        send(inventory, "second", Operation.CONFIRM, 3, "tea"));
+                mayEnd.complete(true);
+                assertThat(answers).allMatch(answer -> answer.join() instanceof BranchReply.Done);
+            }
+        }
+
+        assertThat(texts(stock, "SELECT CONCAT_WS(' ', sku, available, reserved, sold) FROM products"))
+                .containsExactlyInAnyOrder("cup 8 0 2", "tea 4 1 5");
+        assertThat(texts(stock, "SELECT CONCAT_WS(' ', gid, state) FROM reservations"))
+                .containsExactlyInAnyOrder("first SOLD", "first SOLD", "second SOLD", "last RESERVED");
+    }
+
+    private static CompletableFuture<BranchReply> send(
+            GuardedParticipant inventory, String gid, Operation operation, int quantity, String... skus) {
+        ReserveRequest.Builder request = ReserveRequest.newBuilder().setOrderNo(gid);
+        Stream.of(skus)
+                .forEach(sku -> request.addLines(Line.newBuilder().setSku(sku).setQuantity(quantity)));
+        TxnOrigin origin = new TxnOrigin("home", "order/1", 1, Instant.parse("2200-01-01T00:00:00Z"));
+        Payload payload = Payload.of(request.build().toByteArray());
+        return inventory
+                .call(new BranchCall(gid, "1", "inventory", operation, 1, origin, payload, ""))
+                .toCompletableFuture();
+    }
+
+    private static List<String> texts(Stock stock, String query) {
+        return stock.jdbi()
+                .withHandle(db -> db.select(query).mapTo(String.class).list());
     }
 }

@@ -23,6 +23,7 @@ import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import javax.sql.DataSource;
 
 /** The Java of docs/guides/transactions.md, and that for gRPC in docs/guides/other-services.md. */
@@ -56,6 +57,16 @@ final class TransactionsExample {
                 },
                 (step, line, none) -> step.handle().execute(move, 0, -line.count(), line.sku()),
                 (step, line, none) -> step.handle().execute(move, line.count(), -line.count(), line.sku()));
+    }
+
+    static TccSteps<Line, Long> withLists(TccSteps<Line, Long> steps) {
+        TccSteps<Line, Long> withLists = TccSteps.of(steps::onTry, steps::onConfirm, steps::onCancel, list -> {
+            Map<String, Integer> sums = new TreeMap<>();
+            list.requests().forEach(line -> sums.merge(line.sku(), line.count(), Integer::sum));
+            sums.forEach((sku, n) ->
+                    list.handle().execute("UPDATE stock SET reserved = reserved - ? WHERE sku = ?", n, sku));
+        });
+        return withLists;
     }
 
     static BranchEndpoint locked(DataSource stockDb, LockClient locks, InquiryEndpoint askShop) {

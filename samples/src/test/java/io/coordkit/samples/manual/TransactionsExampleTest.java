@@ -11,7 +11,9 @@ import io.coordkit.lock.Locks;
 import io.coordkit.samples.manual.TransactionsExample.Line;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -20,6 +22,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.TccCoordinator;
+import io.coordkit.txn.tcc.TccSteps;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
@@ -58,6 +61,43 @@ class TransactionsExampleTest {
             Outcome<String> outcome =
                     shop.tcc().begin("empty").timeout(LONG_ENOUGH).run(tx -> tx.enlist(STOCK, line(1)));
             assertThat(reason(outcome)).contains("Not enough of 4711");
+        }
+    }
+
+    @Test
+    void simultaneousConfirms_useUpTheirReservations() throws Exception {
+        String move = "UPDATE stock SET available = available - ?, reserved = reserved + ?";
+        ParticipantType<Line, Long> priced = ParticipantType.of(
+                "stock",
+                STOCK.request(),
+                Codec.of(
+                        cents -> Codec.text().write(cents.toString()),
+                        bytes -> Long.valueOf(Codec.text().read(bytes))));
+        TccSteps<Line, Long> steps = TccSteps.of(
+                (step, line) -> (long) step.handle().execute(move, line.count(), line.count()),
+                (step, line, cents) -> step.handle().execute(move, 0, -line.count()),
+                (step, line, cents) -> {});
+        try (Handle db = Jdbi.open(inventoryDb);
+                Coordkit shop = Coordkit.on(inventoryDb)
+                        .participant(priced, TransactionsExample.withLists(steps))
+                        .open()) {
+            db.execute("CREATE TABLE stock (sku VARCHAR(20), available INT, reserved INT)");
+            db.execute("INSERT INTO stock VALUES ('4711', 100, 0)");
+            shop.tcc()
+                    .begin("many")
+                    .timeout(LONG_ENOUGH)
+                    .awaitPhase2(LONG_ENOUGH)
+                    .run(tx -> {
+                        for (int count = 1; count <= 10; count++) {
+                            tx.enlist(priced, line(count));
+                        }
+                        return "sold";
+                    })
+                    .orElseThrow();
+            assertThat(db.select("SELECT CONCAT(available, ' and ', reserved) FROM stock")
+                            .mapTo(String.class)
+                            .one())
+                    .isEqualTo("45 and 0");
         }
     }
 

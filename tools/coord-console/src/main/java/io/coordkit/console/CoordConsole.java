@@ -49,6 +49,17 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     /**
+     * Lets operators see the requests, inputs, results and messages of an item, which they need for work by hand. That
+     * data may be personal, so it is hidden until this call. It appears only on the item's own page, and is never logged.
+     *
+     * @return this console
+     */
+    public CoordConsole showData() {
+        server.showData();
+        return this;
+    }
+
+    /**
      * Returns the address to open in a browser. It contains a random token that is valid until {@link #close}, so treat
      * it like a password. The console never logs it.
      */

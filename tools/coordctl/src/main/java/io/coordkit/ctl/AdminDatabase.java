@@ -53,16 +53,20 @@ final class AdminDatabase<A> implements Supplier<A> {
                 : call.application().require(part);
         String url = uri.orElseGet(() -> SagaSetting.DATABASE.get(settings));
         return new AdminDatabase<>(
-                call, part, settings, uri.isPresent() ? "--uri" : settings.fullKey("database"), url, open);
+                call, part, settings, uri.isPresent() ? "--uri" : settings.fullKey("database"), url, true, open);
     }
 
-    /** @param key the setting or option that has given the URL */
+    /**
+     * @param key the setting or option that has given the URL
+     * @param writes false leaves the files of embedded H2 as they are
+     */
     AdminDatabase(
             CommandContext call,
             String part,
             Settings settings,
             String key,
             String url,
+            boolean writes,
             BiFunction<DataSource, Optional<String>, A> open) {
         String setting = key + " is '" + JdbcUrl.place(url) + "'";
         if (!url.startsWith("jdbc:")) {
@@ -73,7 +77,10 @@ final class AdminDatabase<A> implements Supplier<A> {
         this.schema = StoreSetting.SCHEMA.find(settings);
         this.name = "The database of the " + part + " (" + setting + ")";
         this.direct = new UrlSource(
-                EmbeddedFiles.existing(url, true), DriverLogin.of(settings, "", url), CONNECT_TIMEOUT, ANSWER_TIMEOUT);
+                EmbeddedFiles.existing(url, writes),
+                DriverLogin.of(settings, "", url),
+                CONNECT_TIMEOUT,
+                ANSWER_TIMEOUT);
         this.source = EmbeddedFiles.isUrl(url) ? direct : null;
     }
 

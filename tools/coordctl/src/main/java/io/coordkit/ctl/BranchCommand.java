@@ -3,8 +3,8 @@ package io.coordkit.ctl;
 import io.coordkit.ConfigurationException;
 import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.BranchSection;
-import io.coordkit.console.internal.SettleActions;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.Advice;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -75,9 +75,12 @@ abstract class BranchCommand {
         @Parameters(paramLabel = "ID", description = ID)
         private String id = "";
 
+        @Mixin
+        private final DataOptions data = new DataOptions();
+
         @Override
         public int run(CommandContext call) throws InterruptedException {
-            return call.printer().show(section(call), id);
+            return call.printer().show(section(call), id, data);
         }
     }
 
@@ -108,7 +111,7 @@ abstract class BranchCommand {
     static final class Stop extends Change {
         @Override
         public int run(CommandContext call) throws InterruptedException {
-            return act(call, SettleActions.STOP, Optional.empty());
+            return act(call, Advice.STOP, Optional.empty());
         }
     }
 

@@ -26,6 +26,9 @@ final class ConsoleCommand implements Subcommand {
     @Option(names = "--actions", description = "Allow actions such as retry. Without it, the page only shows.")
     private boolean actions;
 
+    @Option(names = "--data", description = "Show requests, inputs, results and messages. They may be personal.")
+    private boolean data;
+
     @Override
     public int run(CommandContext call) throws InterruptedException {
         List<Section> sections = new ArrayList<>();
@@ -44,6 +47,9 @@ final class ConsoleCommand implements Subcommand {
         CountDownLatch stopped = new CountDownLatch(1);
         var unused = call.closeLater(StopSignal.watch()).received().thenRun(stopped::countDown);
         try (ConsoleServer server = ConsoleServer.start(identity, sections, port, !actions, call.operator())) {
+            if (data) {
+                server.showData();
+            }
             SectionPrinter printer = call.printer();
             String address = server.uri().toString();
             printer.text(printer.isJson() ? CellText.json(Map.of("uri", address)) : address);

@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
         name = "release",
         description = {
             "Take a lock from its holder.",
-            "The holder learns of this at its next renewal, with your name and your reason. The next client gets the"
-                    + " lock only after that, or when the time left is over."
+            "The holder learns of this within a third of its TTL, with your name and your reason. The next client"
+                    + " gets the lock only after that, or when the time left is over."
         })
 final class LockReleaseCommand implements Subcommand {
     /** The words for a missing right differ between the versions of Redis, and inside a script. */
@@ -42,8 +42,8 @@ final class LockReleaseCommand implements Subcommand {
 
     @Option(
             names = "--now",
-            description = "Let the next client have the lock at once. The holder continues to work until its next"
-                    + " renewal. Until then, only fencing tokens protect the data.")
+            description = "Let the next client have the lock at once. The holder continues to work for up to a third"
+                    + " of its TTL. Until then, only fencing tokens protect the data.")
     boolean now;
 
     @Override

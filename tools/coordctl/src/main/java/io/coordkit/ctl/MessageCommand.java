@@ -72,14 +72,17 @@ final class MessageCommand {
         }
     }
 
-    @Command(name = "show", description = "Show one message without its content, what is wrong, and what to do.")
+    @Command(name = "show", description = "Show one message, what is wrong, and what to do.")
     static final class Show implements Subcommand {
         @Parameters(paramLabel = "ID", description = "The message's id.")
         private String id = "";
 
+        @Mixin
+        private final DataOptions data = new DataOptions();
+
         @Override
         public int run(CommandContext call) throws InterruptedException {
-            return call.printer().show(AdminDatabase.messages(call), id);
+            return call.printer().show(AdminDatabase.messages(call), id, data);
         }
     }
 

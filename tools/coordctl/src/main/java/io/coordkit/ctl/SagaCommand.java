@@ -2,14 +2,17 @@ package io.coordkit.ctl;
 
 import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.SagaSection;
-import io.coordkit.console.internal.SettleActions;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.Advice;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Groups the commands for sagas. */
 @Command(
         name = "saga",
-        description = "Show, retry, cancel and abandon sagas, and settle their calls.",
+        description = "Show, retry, cancel and abandon sagas, settle their calls, and send their signals.",
         subcommands = {
             SagaCommand.Ls.class,
             SagaCommand.Show.class,
@@ -26,6 +29,7 @@ import picocli.CommandLine.Parameters;
             SagaCommand.Retry.class,
             SagaCommand.Stop.class,
             SagaCommand.Settle.class,
+            SagaCommand.Signal.class,
             SagaCommand.Cancel.class,
             SagaCommand.Abandon.class
         })
@@ -79,9 +83,12 @@ final class SagaCommand {
         @Parameters(paramLabel = "ID", description = ID)
         private String id = "";
 
+        @Mixin
+        private final DataOptions data = new DataOptions();
+
         @Override
         public int run(CommandContext call) throws InterruptedException {
-            return call.printer().show(AdminDatabase.sagas(call), id);
+            return call.printer().show(AdminDatabase.sagas(call), id, data);
         }
     }
 
@@ -97,7 +104,8 @@ final class SagaCommand {
             name = "retry",
             description = {
                 "Let a process repeat the current action or compensation of these sagas.",
-                "Remove the cause first. A running process begins within a few seconds. If none is running, the next one that starts does so."
+                "Remove the cause first. A running process begins within a few seconds. If none is running, the next one that starts does so.",
+                "A saga whose signal is overdue waits for it again. A retry ends no wait."
             })
     static final class Retry implements Subcommand {
         @Parameters(paramLabel = "ID", description = "The sagas' ids. Put -- before one that begins with -.")
@@ -114,7 +122,8 @@ final class SagaCommand {
 
         @Option(
                 names = "--checked",
-                description = "Say that the call has no effect. Needs one id and --reason. Prefer saga settle.")
+                description =
+                        "Say that the call has no effect so far. Needs one id and --reason. Prefer the command that saga show prints.")
         private boolean checked;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why. The saga keeps it with your name.")
@@ -176,7 +185,7 @@ final class SagaCommand {
 
         @Override
         public int run(CommandContext call) throws InterruptedException {
-            return change.run(call, SettleActions.STOP);
+            return change.run(call, Advice.STOP);
         }
     }
 
@@ -206,9 +215,46 @@ final class SagaCommand {
     }
 
     @Command(
+            name = "signal",
+            description = {
+                "Send the signal that a saga waits for, or replace an unreadable value. First run saga show, which names the signal and prints this command.",
+                "The value must equal the one that the application would send. A later signal with another value fails in the application, and a person must then compare the two."
+            })
+    static final class Signal implements Subcommand {
+        @Mixin
+        private final Change change = new Change();
+
+        @Option(
+                names = "--value",
+                paramLabel = "TEXT",
+                description = "The signal's value, as its codec writes it in UTF-8.")
+        private @Nullable String text;
+
+        @Option(
+                names = "--value-file",
+                paramLabel = "FILE",
+                description = "As --value, but with all bytes of this file, also a last line end.")
+        private @Nullable Path file;
+
+        @Override
+        public int run(CommandContext call) throws InterruptedException {
+            Optional<Payload> value =
+                    new EnteredValue("value", "the signal's value", SagaSignal.MAX_BYTES).read(text, file);
+            if (value.isEmpty()) {
+                throw new IllegalArgumentException("Give either --value or --value-file");
+            }
+            if (change.revision.isEmpty()) { // the saga may have moved on to another signal
+                throw new IllegalArgumentException(
+                        "Give --if-revision, with the revision that saga show printed for this signal");
+            }
+            return change.run(call, SagaSection.SIGNAL, value);
+        }
+    }
+
+    @Command(
             name = "cancel",
             description = {
-                "Abort a saga, so that its steps are compensated.",
+                "Abort a saga, so that its steps and its accepted signals are compensated.",
                 "This is refused once a step that cannot be undone has begun."
             })
     static final class Cancel implements Subcommand {
@@ -225,7 +271,7 @@ final class SagaCommand {
             name = "abandon",
             description = {
                 "End a saga for good, without compensating anything.",
-                "Steps that are done stay done, and a call that has begun may still take effect. Repair the data yourself."
+                "Steps that are done stay done, and a call that has begun may still take effect. Accepted signals are not compensated. Repair the data yourself."
             })
     static final class Abandon implements Subcommand {
         @Mixin

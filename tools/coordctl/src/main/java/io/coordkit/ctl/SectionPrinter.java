@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.Guide;
 import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.SectionPage;
@@ -9,11 +10,13 @@ import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.console.internal.SectionRow;
 import io.coordkit.ctl.CommonOptions.Format;
 import io.coordkit.internal.SecretMasking;
+import io.coordkit.txn.internal.StoredValues;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Prints any {@link Section} and other data in the chosen format. Methods that return a number return an exit code. */
 final class SectionPrinter {
@@ -62,21 +65,36 @@ final class SectionPrinter {
         return ExitCode.DONE;
     }
 
-    /** Prints everything about one row. */
-    int show(Section section, String key) throws InterruptedException {
-        return show(section, key, section.title() + ": '" + SecretMasking.hide(key) + "' was not found");
+    /** Prints everything about one row, and its data if the options ask for it. */
+    <S extends Section & StoredValues> int show(S section, String key, DataOptions options)
+            throws InterruptedException {
+        return show(
+                section,
+                key,
+                section.title() + ": '" + SecretMasking.hide(key) + "' was not found",
+                () -> options.read(section, key));
     }
 
-    /** As {@link #show(Section, String)}, with the message for a row that does not exist. */
+    /** Prints everything about one row that has no data, or the message if that row does not exist. */
     int show(Section section, String key, String ifMissing) throws InterruptedException {
+        return show(section, key, ifMissing, Optional::empty);
+    }
+
+    private int show(Section section, String key, String ifMissing, Supplier<Optional<ItemData>> reader)
+            throws InterruptedException {
         Optional<ItemDetail> found = section.show(key);
         if (found.isEmpty()) {
             terminal.message(ifMissing);
             return ExitCode.NOT_FOUND;
         }
         ItemDetail detail = found.get();
-        Map<String, Object> all = values(section, detail.row());
-        all.putAll(isJson() ? detail.facts() : detail.factsWithRunbook());
+        Optional<ItemData> data = reader.get();
+        Map<String, Object> all = values(section, detail);
+        if (isJson()) {
+            data.ifPresent(read -> all.put("data", read.json()));
+        } else if (section instanceof StoredValues && data.isEmpty()) {
+            all.put("data", "Hidden, because it may be personal. To see it, add --data");
+        }
         if (isJson()) {
             detail.parts()
                     .forEach(part -> all.put(
@@ -93,7 +111,25 @@ final class SectionPrinter {
                 table(part.columns(), part.rows());
             }
         }
+        data.filter(any -> !isJson()).ifPresent(read -> read.lines().forEach(terminal::line));
         return ExitCode.DONE;
+    }
+
+    /** People read the cause first, and the entry of the runbook last. */
+    private Map<String, Object> values(Section section, ItemDetail detail) {
+        Map<String, Object> all = new LinkedHashMap<>();
+        Optional<Guide> guide = Optional.ofNullable(detail.guide());
+        guide.ifPresent(known -> all.put("cause", SecretMasking.hide(known.cause())));
+        all.putAll(values(section, detail.row()));
+        all.putAll(isJson() ? detail.facts() : detail.factsInWords());
+        guide.stream()
+                .flatMap(known -> known.advice().stream())
+                .filter(advice -> !advice.heading().isEmpty())
+                .forEach(advice -> all.put(advice.heading(), advice.line()));
+        Optional.ofNullable(detail.runbook())
+                .filter(any -> !isJson())
+                .ifPresent(entry -> all.put("runbook", entry.see()));
+        return all;
     }
 
     /** Carries out an order, and prints the result. In JSON, each result is one object on a line of its own. */

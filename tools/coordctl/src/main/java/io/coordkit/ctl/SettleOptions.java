@@ -1,12 +1,7 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.SettleActions;
-import io.coordkit.internal.LogText;
 import io.coordkit.txn.Payload;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.coordkit.txn.internal.Advice;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,31 +29,13 @@ final class SettleOptions {
         if (tookEffect == noEffect) {
             throw new IllegalArgumentException("Give either --took-effect or --no-effect");
         }
-        return tookEffect ? SettleActions.TOOK_EFFECT : SettleActions.NO_EFFECT;
+        return tookEffect ? Advice.TOOK_EFFECT : Advice.NO_EFFECT;
     }
 
     Optional<Payload> result() {
-        if (text != null && file != null) {
-            throw new IllegalArgumentException("Give either --result or --result-file");
-        }
         if (noEffect && (text != null || file != null)) {
             throw new IllegalArgumentException("Only a call that took effect has a result");
         }
-        return Optional.ofNullable(text)
-                .map(given -> given.getBytes(StandardCharsets.UTF_8))
-                .or(() -> Optional.ofNullable(file).map(SettleOptions::read))
-                .map(Payload::of);
-    }
-
-    private static byte[] read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(Payload.MAX_BYTES + 1);
-            if (bytes.length > Payload.MAX_BYTES) {
-                throw new IllegalArgumentException("A result may take 1 MiB, but " + file + " is larger");
-            }
-            return bytes;
-        } catch (IOException e) {
-            throw new IllegalArgumentException("--result-file cannot be read: " + LogText.brief(e), e);
-        }
+        return new EnteredValue("result", "the call's result", Payload.MAX_BYTES).read(text, file);
     }
 }

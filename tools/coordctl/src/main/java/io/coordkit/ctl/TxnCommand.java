@@ -65,9 +65,12 @@ final class TxnCommand {
         @Mixin
         private final TxnStores stores = new TxnStores();
 
+        @Mixin
+        private final DataOptions data = new DataOptions();
+
         @Override
         public int run(CommandContext call) throws InterruptedException {
-            return call.printer().show(stores.transactions(call), gid);
+            return call.printer().show(stores.transactions(call), gid, data);
         }
     }
 
@@ -75,9 +78,10 @@ final class TxnCommand {
             name = "force",
             description = {
                 "End a transaction by hand, without waiting for its participants.",
-                "This changes neither a decision nor your data. Complete the open branches yourself. Participants that"
-                        + " ask later are still told the decision. With --abort, a gid that is not in the log is"
-                        + " aborted, so that it cannot commit any more."
+                "This changes neither a decision nor your data. A participant that still has an open branch confirms or"
+                        + " cancels it by itself. So before any work by hand, stop and settle the branches that txn show"
+                        + " names. If coordctl can see such a branch, it refuses.",
+                "With --abort, a gid that is not in the log is aborted, so that it cannot commit any more."
             })
     static final class Force implements Subcommand {
         @Parameters(paramLabel = "GID", description = "The transaction's id. Put -- before one that begins with -.")

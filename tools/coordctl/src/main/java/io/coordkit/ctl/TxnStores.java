@@ -27,7 +27,7 @@ final class TxnStores {
 
     /** Returns the sections for the console; none if the application has no transactions. */
     static List<Section> sections(CommandContext call) {
-        return TransactionSection.of(configured(call));
+        return TransactionSection.of(configured(call), ParticipantDatabase.ifKnown(call));
     }
 
     TransactionSection transactions(CommandContext call) {
@@ -39,7 +39,7 @@ final class TxnStores {
             throw new ConfigurationException("There are no settings that begin with coordkit.tcc or coordkit.two-phase."
                     + " Name the application's file with --config, or the transaction log with --uri");
         }
-        return new TransactionSection(operatorViews);
+        return new TransactionSection(operatorViews, ParticipantDatabase.ifKnown(call));
     }
 
     /** Whether {@link #transactions} has all logs and databases of the application. One address cannot tell. */

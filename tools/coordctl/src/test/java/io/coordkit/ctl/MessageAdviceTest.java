@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** An operator finds a message that blocks its key, and does what {@code message show} prints. */
 class MessageAdviceTest {
     private static final Duration SHORT = Duration.ofMillis(100);
-    private static final String RESTART = "Restart the process in which the call runs";
+    private static final String RESTART = "Restart the process in which a call hangs";
 
     private final HikariDataSource pool = new HikariDataSource();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
@@ -72,7 +72,7 @@ class MessageAdviceTest {
     @Test
     void slowDestination_getsAHigherLimit() throws SQLException {
         startSender(SHORT, SHORT, message -> end.get());
-        assertThat(awaitListed()).contains("No answer within", "Raise coordkit.outbox.call-timeout");
+        assertThat(awaitListed()).contains("No answer within", "raise coordkit.outbox.call-timeout");
         restartSender(message -> {
             Thread.sleep(SHORT.multipliedBy(9).toMillis()); // more than the old limit after all its doublings
             receive(message);

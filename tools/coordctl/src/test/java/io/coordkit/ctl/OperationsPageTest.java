@@ -45,6 +45,7 @@ class OperationsPageTest {
         String url = TxnShop.Store.POSTGRESQL.create();
         try (SagaShop shop = new SagaShop(url)) {
             List.of("order-21", "order-22", "order-23", "order-24").forEach(id -> shop.stuck(shop.checkout, id, "pay"));
+            shop.waiting("order-25");
             String poison = shop.blocked("a", "poison");
             shop.send("mail", "a", "behind");
             shop.blocked("b", "other");
@@ -58,7 +59,7 @@ class OperationsPageTest {
                             shop.kit
                                     .sagas()
                                     .admin()
-                                    .show("order-24")
+                                    .show(text.contains("order-25") ? "order-25" : "order-24")
                                     .orElseThrow()
                                     .revision()));
             List<String> messages = run(
@@ -70,6 +71,7 @@ class OperationsPageTest {
             shop.awaitState("order-22", SagaState.COMPENSATED);
             shop.awaitState("order-23", SagaState.ABANDONED);
             shop.awaitState("order-24", SagaState.COMPLETED);
+            shop.awaitState("order-25", SagaState.COMPLETED);
             shop.awaitDelivery("behind");
             shop.awaitDelivery("other");
         }

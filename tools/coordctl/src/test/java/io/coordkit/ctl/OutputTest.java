@@ -83,7 +83,7 @@ class OutputTest {
     @Test
     void noRows_areAnEmptyArray_andAMissingRowHasItsExitCode() throws InterruptedException {
         assertThat(list(Format.JSON, out, 1)).isEqualTo(ExitCode.DONE);
-        assertThat(new SectionPrinter(new Terminal(out, err), Format.JSON).show(new Names(List.of()), "x"))
+        assertThat(new SectionPrinter(new Terminal(out, err), Format.JSON).show(new Names(List.of()), "x", "missing"))
                 .isEqualTo(ExitCode.NOT_FOUND);
         assertThat(out.toString(UTF_8)).isEqualTo("[]\n");
     }

@@ -67,7 +67,10 @@ class SagaAdviceTest extends SagaOperator {
         follow(NO_EFFECT);
 
         awaitListed();
-        assertThat(advice("if that cannot help")).contains("compensation of step 'charge'");
+        assertThat(advice("if that cannot help")).contains("stop it before any work by hand");
+        assertThat(ctl("saga show o").out()).doesNotContain("saga settle", "stopped");
+        follow("if that cannot help");
+        assertThat(advice(WHAT)).contains("compensation of step 'charge'");
         provider.fails = cents -> false;
         if (refundsByHand) {
             provider.pay("by hand", -15);
@@ -89,7 +92,7 @@ class SagaAdviceTest extends SagaOperator {
         assertThat(sagas.admin().versions().get(0).needingAttention()).isOne();
         assertThat(advice(WHAT)).contains("Undo it by hand");
         provider.pay("by hand", -15);
-        follow(WHAT);
+        follow(NO_EFFECT);
         awaitEnd(SagaState.COMPLETED);
         assertThat(sagas.admin().versions()).isEmpty();
         assertThat(provider.paid).hasValue(15);
@@ -117,6 +120,11 @@ class SagaAdviceTest extends SagaOperator {
         start(order.step(booking(true)).pivot(refuse));
         awaitListed();
         follow("if that cannot help");
+        assertThat(advice("if it has timed out")).contains("restart that participant");
+        assertThat(ctl("saga settle o --took-effect --result=TEXT --reason=x")
+                        .expect(ExitCode.CALLED_WRONGLY)
+                        .err())
+                .contains("in place of TEXT");
         assertThat(ctl("saga settle o --no-effect --reason=x --if-revision " + show().revision())
                         .expect(ExitCode.FAILED)
                         .err())
@@ -125,8 +133,29 @@ class SagaAdviceTest extends SagaOperator {
         follow(TOOK_EFFECT);
 
         assertThat(awaitListed()).contains("Undo what was done by hand");
+        assertThat(ctl("saga show o").out()).doesNotContain("cannot undo", "--checked");
         byHand("INSERT INTO booked VALUES (-10)");
         follow(TOOK_EFFECT);
+        awaitEnd(SagaState.COMPENSATED);
+        assertThat(booked()).isZero();
+    }
+
+    @Test
+    void guardRowThatHasMoved_isBroughtBack_andTheActionIsUndone() throws SQLException {
+        provider.fails = cents -> true;
+        start(order.step(booking(true)).step(charge()));
+        awaitListed();
+        byHand("CREATE TABLE old_rows AS SELECT * FROM coordkit_saga_guard");
+        byHand("DELETE FROM coordkit_saga_guard");
+        follow("if that cannot help");
+        assertThat(ctl("saga cancel o --reason=x").out()).contains("stays stopped");
+        follow(NO_EFFECT);
+        assertThat(awaitListed()).contains("its guard row is missing");
+        assertThat(booked()).isEqualTo(10);
+
+        byHand("INSERT INTO coordkit_saga_guard SELECT * FROM old_rows");
+        follow("if the participant has moved");
+
         awaitEnd(SagaState.COMPENSATED);
         assertThat(booked()).isZero();
     }
@@ -145,10 +174,10 @@ class SagaAdviceTest extends SagaOperator {
         TxnShop.await("the late success", () -> !show().isRetrySafe());
         assertThat(awaitListed()).contains("after an operator settled it");
         assertThat(advice(WHAT)).contains("unless it is the only effect");
-        follow(WHAT);
+        follow(NO_EFFECT);
 
         assertThat(ctl("saga retry --name order").out()).doesNotContain("is retried");
-        assertThat(advice(WHAT)).contains("Only if nobody has done the work by hand");
+        assertThat(advice("to resume")).contains("Only if nobody has done or undone work by hand");
         follow(TOOK_EFFECT);
         awaitEnd(SagaState.COMPLETED);
         assertThat(provider.paid).hasValue(15);

@@ -106,7 +106,7 @@ class SagaCommandsTest {
             assertThat(sections).map(Section::name).containsExactly("sagas", "saga-versions", "messages", "backlog");
             Section sagas = sections.get(0);
             assertThat(sagas.attention().count()).isEqualTo(2);
-            assertThat(shop.ctl("saga", "ls").out()).contains("stopped").doesNotContain("running");
+            assertThat(shop.ctl("saga", "ls").out()).contains("failed").doesNotContain("running", "stopped");
             assertThat(shop.ctl("saga", "ls", "--output=json").out()).contains("\"state\":\"running\"");
             assertThat(sections.get(2).attention().groups())
                     .map(AttentionSummary.Group::example)

@@ -7,6 +7,7 @@ import io.coordkit.CoordkitConfig;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaDetails;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
@@ -82,6 +83,14 @@ final class SagaShop implements AutoCloseable {
         down.add(step);
         var unused = kit.sagas().start(saga, id, TxnShop.PAYLOAD);
         await(id, SagaDetails::needsAttention);
+    }
+
+    /** Starts a saga, and returns when it waits for the signal "paid". */
+    void waiting(String id) {
+        Saga<String> invoice = Saga.named("invoice", 1, Codec.text())
+                .then(SagaStep.signal(SagaSignal.named("paid", Codec.text()), Duration.ofDays(1)));
+        var unused = kit.sagas().register(invoice).start(invoice, id, TxnShop.PAYLOAD);
+        await(id, saga -> saga.waitsFor().isPresent());
     }
 
     void awaitState(String id, SagaState state) {

@@ -95,8 +95,16 @@ class StuckReservationsTest extends BranchCases {
     }
 
     @Test
-    void aConfirmThatNeverSucceeds() throws Exception {
+    void aConfirmThatNeverSucceeds_isSettledAndNotForced() throws Exception {
         Coordkit kit = stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
+        assertThat(ctl("txn show order").out())
+                .contains("will still confirm itself", "coordctl reservation show order/1")
+                .doesNotContain("txn force");
+        assertThat(ctl("txn force order --commit --reason x")
+                        .expect(ExitCode.FAILED)
+                        .err())
+                .contains("Stop and settle", "coordctl reservation show order/1");
+        assertThat(ctl("reservation show order/1 --data").out()).contains("request (1 bytes):\n  | a\n");
 
         Ctl shown = stopped();
         assertThat(shown.out()).contains("do its work by hand");
@@ -124,8 +132,10 @@ class StuckReservationsTest extends BranchCases {
     void aCancelThatKillsItsProcess_isSettled() throws Exception {
         Coordkit kit = stuck(warehouse(Store.H2, CANCEL), CANCEL);
         afterDeaths(kit, "coordkit_tcc_guard");
+        // A hanging call that returns would resume the branch.
+        assertThat(listed().out()).containsPattern("state: +failed").doesNotContain("reservation settle");
 
-        Ctl shown = listed();
+        Ctl shown = stopped();
         byHand(take(CANCEL), put(CANCEL));
 
         assertEnds(kit, follow(shown, "If nothing is reserved"), CANCEL);
@@ -161,6 +171,33 @@ class StuckReservationsTest extends BranchCases {
         follow(ctl("txn show order"), "fit the decision by hand");
 
         assertEnded(kit, CONFIRM);
+    }
+
+    @Test
+    void aTwoPhaseSetting_hidesNoBranchFromForce() throws Exception {
+        stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
+
+        Ctl forced = Ctl.run(
+                "txn",
+                "force",
+                "order",
+                "--commit",
+                "--reason=x",
+                "--uri=" + pool.getJdbcUrl(),
+                "--set=coordkit.two-phase.log=app:database");
+
+        assertThat(forced.expect(ExitCode.FAILED).err()).contains("Stop and settle");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sent_name = 'other'", "coordinator = 'other/1#abcd'"})
+    void aRowOfAnotherServiceWithTheSameGid_isNoBranchOfTheTransaction(String change) throws Exception {
+        stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
+        byHand("UPDATE coordkit_tcc_guard SET state = 2, " + change);
+
+        assertThat(ctl("txn show order").out())
+                .contains("cannot be seen from here")
+                .doesNotContain("have ended");
     }
 
     @Test

@@ -173,7 +173,8 @@ class TxnReadingTest {
         execute(url, "UPDATE coordkit_txn_log SET format = 9 WHERE gid = '" + gid(1) + "'");
 
         try (LogAccess log = DetachedLogs.open(new Settings("", Map.of("log", url)))) {
-            TransactionSection section = new TransactionSection(List.of(new TxnOperatorView(log, List.of(), null)));
+            TransactionSection section =
+                    new TransactionSection(List.of(new TxnOperatorView(log, List.of(), null)), List::of);
             assertThat(log.identity()).isNotEmpty();
             int limit = TestSize.of(30, 500);
             List<String> all = new ArrayList<>();

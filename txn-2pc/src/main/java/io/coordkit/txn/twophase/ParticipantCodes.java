@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
@@ -75,7 +75,7 @@ final class ParticipantCodes {
         try {
             return database.ask(question);
         } catch (SQLException e) {
-            throw new TxnException("Database '" + database.name() + "' did not answer: " + e.getMessage(), e);
+            throw new CallFailedException("Database '" + database.name() + "' failed", e);
         }
     }
 }

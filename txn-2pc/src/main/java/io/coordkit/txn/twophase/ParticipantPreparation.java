@@ -9,6 +9,8 @@ import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.CallFailedException;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -140,8 +142,10 @@ final class ParticipantPreparation<P> {
         } catch (RefusedException e) {
             return e.toReply();
         } catch (SQLException | XAException | RuntimeException e) {
-            String message = call + " failed and was rolled back: " + e.getMessage();
-            throw XaErrors.isConflict(e) ? new ParticipantBusyException(message, e) : new TxnException(message, e);
+            String message = call + " failed and was rolled back";
+            throw XaErrors.isConflict(e)
+                    ? new ParticipantBusyException(message + ": " + FailureText.of(e), e)
+                    : new CallFailedException(message, e);
         } finally {
             if (!worked) {
                 database.forget(branch); // which waits for a statement that the work has left running

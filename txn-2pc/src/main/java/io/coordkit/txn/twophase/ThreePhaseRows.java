@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.DivergedBranches;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.internal.database.BranchName;
@@ -137,7 +138,7 @@ final class ThreePhaseRows {
         try {
             return database.ask(question);
         } catch (SQLException e) {
-            throw new TxnException("Database '" + database.name() + "' did not answer: " + e.getMessage(), e);
+            throw new CallFailedException("Database '" + database.name() + "' failed", e);
         }
     }
 

@@ -220,7 +220,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     List<TxnBranch> end() {
         begun.values().forEach(branch -> {
             try {
-                branch.end();
+                branch.endBeforePrepare(timeLeft);
             } catch (XAException e) {
                 log.info(
                         "{} cannot be committed, so its transaction will be aborted: {}",

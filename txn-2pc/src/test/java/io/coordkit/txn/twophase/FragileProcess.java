@@ -15,6 +15,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -36,6 +37,7 @@ import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 
 /**
  * Simulates the crash of a coordinator or participant at a chosen point. Points are all calls to a database about a
@@ -317,20 +319,56 @@ final class FragileProcess {
                 });
     }
 
-    private Connection around(Connection session, XAConnection connection, Runnable kill) {
+    private Connection around(Connection session, XAConnection connection, Runnable kill) throws SQLException {
+        boolean isPostgreSql = session.isWrapperFor(PGConnection.class);
         return (Connection) Proxy.newProxyInstance(
                 Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                    if (isPostgreSql && arguments == null && method.getName().matches("commit|rollback")) {
+                        return at(what(XAResource.class, method), session, method, arguments, connection, kill);
+                    }
                     Object answer = invoke(session, method, arguments);
-                    return answer instanceof PreparedStatement statement
-                            ? around(statement, (String) arguments[0], connection, kill)
+                    if (answer instanceof PreparedStatement statement) {
+                        return around(statement, (String) arguments[0], connection, kill);
+                    }
+                    return isPostgreSql && answer instanceof Statement statement
+                            ? around(statement, connection, kill)
                             : answer;
                 });
     }
 
+    /** Returns the XA call for which Coordkit sends this statement to PostgreSQL; empty for other statements. */
+    private static String xaCall(String sql) {
+        if (sql.startsWith("SET LOCAL idle_in_transaction_session_timeout")) {
+            return "XAResource.start";
+        } else if (sql.contains("PREPARE TRANSACTION '")) {
+            return "XAResource.prepare";
+        }
+        return sql.contains("pg_prepared_xacts") ? "XAResource.recover" : "";
+    }
+
+    private Statement around(Statement statement, XAConnection connection, Runnable kill) {
+        return (Statement) Proxy.newProxyInstance(
+                Statement.class.getClassLoader(), new Class<?>[] {Statement.class}, (proxy, method, arguments) -> {
+                    String what = method.getName().equals("execute") ? xaCall((String) arguments[0]) : "";
+                    return what.isEmpty()
+                            ? invoke(statement, method, arguments)
+                            : at(what, statement, method, arguments, connection, kill);
+                });
+    }
+
+    /** Makes a call of JDBC that is a point. */
+    private Object at(
+            String what, Object target, Method method, Object[] arguments, XAConnection connection, Runnable kill)
+            throws Throwable {
+        refuse(strike(what, false, connection, kill));
+        Object answer = call(target, method, arguments, connection);
+        refuse(strike(what, true, connection, kill));
+        return answer;
+    }
+
     private PreparedStatement around(PreparedStatement statement, String sql, XAConnection connection, Runnable kill) {
         Matcher named = STATEMENT.matcher(sql);
-        String unnamed = sql.contains("pg_prepared_xacts") ? "XAResource.recover" : ""; // PostgreSQL's list of branches
-        String what = named.matches() ? named.group(1).replaceFirst(" .* ", " ") + " " + named.group(2) : unnamed;
+        String what = named.matches() ? named.group(1).replaceFirst(" .* ", " ") + " " + named.group(2) : xaCall(sql);
         return (PreparedStatement) Proxy.newProxyInstance(
                 PreparedStatement.class.getClassLoader(),
                 new Class<?>[] {PreparedStatement.class},
@@ -338,16 +376,12 @@ final class FragileProcess {
                     if (what.isEmpty() || !method.getName().startsWith("execute")) {
                         return call(statement, method, arguments, connection);
                     }
-                    refuse(strike(what, false, connection, kill));
-                    Object answer = call(statement, method, arguments, connection);
-                    refuse(strike(what, true, connection, kill));
-                    return answer;
+                    return at(what, statement, method, arguments, connection, kill);
                 });
     }
 
     /** Connector/J can deadlock if {@link #cut} closes a connection while another thread's query returns. */
-    private Object call(PreparedStatement statement, Method method, Object[] arguments, XAConnection connection)
-            throws Throwable {
+    private Object call(Object statement, Method method, Object[] arguments, XAConnection connection) throws Throwable {
         if (!method.getName().equals("executeQuery")) {
             return invoke(statement, method, arguments);
         }

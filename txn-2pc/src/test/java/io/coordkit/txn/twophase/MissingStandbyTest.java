@@ -19,6 +19,7 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -61,6 +62,34 @@ class MissingStandbyTest {
                 }));
     }
 
+    private void loseStandby() {
+        var unused = operator.scheduleWithFixedDelay(
+                () -> shop.query("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"),
+                0,
+                50,
+                TimeUnit.MILLISECONDS);
+        waitFor("missing");
+    }
+
+    @Test
+    void aCoordinatorsCancelledPrepare_isNoVote_evenIfTheBodySwitchesTheWaitOff() throws Exception {
+        TwoPhase coordinator = shop.coordinator(shop.source(), false);
+        loseStandby();
+
+        Outcome<String> outcome = coordinator
+                .begin("one")
+                .timeout(Duration.ofSeconds(2))
+                .run(tx -> write(tx, "SET LOCAL synchronous_commit = off", insert("a")));
+
+        assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
+        waitFor("");
+        Patiently.await(
+                "the branch is rolled back",
+                PATIENCE,
+                () -> shop.query("SELECT gid FROM pg_prepared_xacts").isEmpty());
+        assertThat(shop.items()).isEmpty();
+    }
+
     private static void assertUnconfirmed(XaParticipant<byte[]> participant, String gid, Operation operation) {
         for (int attempt = 1; attempt <= 2; attempt++) {
             BranchCall call =
@@ -79,12 +108,7 @@ class MissingStandbyTest {
         XaParticipant<byte[]> participant =
                 shop.open(TestShop.participant(database, (db, call, payload) -> db.execute(insert(call.gid()))));
         call(participant, "prepared", Operation.TRY);
-        var unused = operator.scheduleWithFixedDelay(
-                () -> shop.query("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"),
-                0,
-                50,
-                TimeUnit.MILLISECONDS);
-        waitFor("missing");
+        loseStandby();
 
         assertUnconfirmed(participant, "later", Operation.TRY);
         assertUnconfirmed(participant, "prepared", Operation.CONFIRM);

@@ -440,6 +440,11 @@ abstract class ParticipantCrashCases extends CrashCases {
                 .toList();
     }
 
+    /** Whether Coordkit tells the driver of the end of a branch's work. */
+    boolean hasXaEnd() {
+        return true;
+    }
+
     @Test
     void everyPointIsPassed() {
         Set<String> known = Stream.of(Scenario.values())
@@ -450,6 +455,7 @@ abstract class ParticipantCrashCases extends CrashCases {
                 .containsAll(FragileProcess.all().stream()
                         .map(Point::what)
                         .filter(what -> what.startsWith("XAResource."))
+                        .filter(what -> hasXaEnd() || !what.equals("XAResource.end"))
                         .toList())
                 .containsAll(Stream.of(Operation.values())
                         .map(operation -> "BranchEndpoint." + operation)

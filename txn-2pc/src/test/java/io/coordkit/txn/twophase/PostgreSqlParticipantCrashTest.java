@@ -15,6 +15,11 @@ class PostgreSqlParticipantCrashTest extends ParticipantCrashCases {
         startOn(PostgreSqlServer.start(), PostgreSqlServer.start());
     }
 
+    @Override
+    boolean hasXaEnd() {
+        return false;
+    }
+
     static Stream<Arguments> plays() {
         return plays(1, 1);
     }

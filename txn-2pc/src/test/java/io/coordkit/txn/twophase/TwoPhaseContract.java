@@ -847,7 +847,7 @@ abstract class TwoPhaseContract {
                 assertThat(items(right)).containsExactly("left");
                 return;
             }
-            assertThat(misled.admin().needingAttention(1).get(0).note()).contains("another database", "'orders'");
+            assertThat(misled.admin().needingAttention(1).get(0).note()).contains("another database", "(orders)");
         }
         assertThat(prepared(right)).hasSize(1);
         orders = right;

@@ -10,6 +10,8 @@ import javax.sql.XADataSource;
 
 /** A data source that runs a task before a connection is opened or reused. */
 final class WatchedSource {
+    private static final Set<String> METHODS = Set.of("getXAConnection", "isValid");
+
     private WatchedSource() {}
 
     /** The task. If it fails, a new connection is refused, and a reused one counts as broken. */
@@ -19,25 +21,20 @@ final class WatchedSource {
     }
 
     static XADataSource of(XADataSource source, Watch watch) {
-        return of(source, Set.of("getXAConnection", "isValid"), watch);
+        return watched(XADataSource.class, source, watch);
     }
 
-    /** Runs the task before these methods of the data source and its connections instead. */
-    static XADataSource of(XADataSource source, Set<String> methods, Watch watch) {
-        return watched(XADataSource.class, source, methods, watch);
-    }
-
-    private static <T> T watched(Class<T> type, Object target, Set<String> methods, Watch watch) {
+    private static <T> T watched(Class<T> type, Object target, Watch watch) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    if (methods.contains(method.getName())) {
+                    if (METHODS.contains(method.getName())) {
                         watch.wanted();
                     }
                     try {
                         Object answer = method.invoke(target, arguments);
                         Class<?> kind = method.getReturnType();
                         return kind == XAConnection.class || kind == Connection.class
-                                ? watched(kind, answer, methods, watch)
+                                ? watched(kind, answer, watch)
                                 : answer;
                     } catch (InvocationTargetException e) {
                         throw e.getCause() == null ? e : e.getCause();

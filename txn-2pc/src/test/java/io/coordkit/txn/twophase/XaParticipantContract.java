@@ -1146,7 +1146,7 @@ abstract class XaParticipantContract {
                 vote(participant, true);
                 if (called) {
                     assertThatThrownBy(() -> ask(participant, commit ? Operation.CONFIRM : Operation.CANCEL, "a", 1))
-                            .hasMessageContaining("Database 'shop' did not ");
+                            .hasMessageFindingMatch("Database 'shop' (did not answer|failed at) the ");
                 } else {
                     outcome = commit ? new InquiryReply.Confirm(1) : new InquiryReply.Cancel(1, "aborted");
                     await("its server fails", down::get);

@@ -1,8 +1,11 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.internal.SecretMasking;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class Answers {
     private Answers() {}
 
-    /** Describes an answer, or the failure of a call, in one line. */
+    /** Describes an answer, or the cause of a failed call, in one line. */
     public static String line(@Nullable BranchReply reply, @Nullable Throwable failure) {
         if (failure != null) {
             Throwable cause = cause(failure);
-            return "no answer: " + (cause.getMessage() == null ? cause.toString() : cause.getMessage());
+            return isSilence(cause) && cause.getMessage() != null
+                    ? SecretMasking.hide(cause.getMessage())
+                    : FailureText.of(cause);
         }
         return reply instanceof BranchReply.Refused refused ? refused.code() + ": " + refused.reason() : "done";
     }
@@ -44,6 +49,11 @@ public final class Answers {
             case STALE_EPOCH -> "another coordinator has taken over the transaction";
             case UNKNOWN_PARTICIPANT -> "no participant of that name is served there";
         };
+    }
+
+    /** Whether the call has timed out. Other failures say themselves what is wrong. */
+    static boolean isSilence(@Nullable Throwable failure) {
+        return failure != null && cause(failure) instanceof TimeoutException;
     }
 
     /** The failure without the exceptions that futures wrap around it. */

@@ -1,14 +1,10 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.txn.TxnDetails;
-import io.coordkit.txn.internal.StuckTransactions;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;
-import io.coordkit.txn.spi.TxnLog;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +19,6 @@ record BranchProgress(
         int attempts,
         String lastResult,
         @Nullable Long next) {
-    /** Enough for the longest names, and the code of the answer. */
-    private static final int LEAST_SHARE = 160;
-
     static BranchProgress of(TxnBranch branch, boolean acknowledged) {
         return new BranchProgress(branch.id(), branch.participant(), acknowledged, 0, "", null);
     }
@@ -46,27 +39,9 @@ record BranchProgress(
         return new TxnDetails.Branch(id, participant, acknowledged, attempts, lastResult);
     }
 
-    /** Describes the open branches. A log cuts a long note, so each gets a share: one long error must hide no branch. */
-    static String note(Collection<BranchProgress> all) {
-        List<String> lines = all.stream()
-                .filter(each -> !each.acknowledged)
-                .map(BranchProgress::toString)
-                .toList();
-        String whole = String.join("; ", lines);
-        if (lines.size() < 2 || whole.length() < TxnLog.MAX_NOTE) {
-            return whole;
-        }
-        int share = Math.max(LEAST_SHARE, TxnLog.MAX_NOTE / lines.size() - "...; ".length());
-        return lines.stream()
-                .map(line -> line.length() <= share ? line : line.substring(0, share) + "...")
-                .collect(Collectors.joining("; "));
-    }
-
     /** Describes the progress in one line, for people. */
     @Override
     public String toString() {
-        return acknowledged
-                ? "branch " + id + " (" + participant + "): acknowledged"
-                : StuckTransactions.noteOf(id, participant, attempts, lastResult);
+        return StuckNote.part(details());
     }
 }

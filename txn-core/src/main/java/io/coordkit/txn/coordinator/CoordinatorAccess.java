@@ -4,6 +4,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.TxnBranch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +35,11 @@ record CoordinatorAccess(LogAccess log, CoordinatorThreads threads) implements L
     @Override
     public Optional<TxnEntry> find(String gid) {
         return threads.askLog(() -> log.find(gid));
+    }
+
+    @Override
+    public List<TxnBranch> branches(String gid) {
+        return threads.askLog(() -> log.branches(gid));
     }
 
     @Override

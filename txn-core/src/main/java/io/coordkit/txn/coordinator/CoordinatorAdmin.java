@@ -10,6 +10,7 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.PlainLogAccess;
 import io.coordkit.txn.internal.BranchAdmins;
+import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnFacts;
@@ -127,14 +128,31 @@ final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, Branch
                     "Transaction '" + gid + "' is decided, " + entry.decision() + ". A decision cannot be changed");
         }
         if (!entry.state().isFinished()) {
-            String open = phases.progress(entry).stream()
+            List<BranchProgress> waiting = phases.progress(entry).stream()
                     .filter(branch -> !branch.acknowledged())
-                    .map(BranchProgress::toString)
-                    .collect(Collectors.joining("; "));
+                    .toList();
+            requireSettled(entry, waiting);
+            String open = waiting.stream().map(BranchProgress::toString).collect(Collectors.joining("; "));
             log.warn("Transaction {}: ended by hand, {}; open: {}", gid, LogText.line(reason), LogText.line(open));
             runtime.log().finishByHand(gid, "ended by hand: " + reason + "; open: " + open);
             phases.stop(gid);
         }
         return status(gid);
+    }
+
+    /** Only the participants of this process can be seen. */
+    private void requireSettled(TxnRecord entry, List<BranchProgress> waiting) {
+        List<OpenBranch> open = waiting.stream()
+                .map(BranchProgress::details)
+                .flatMap(
+                        branch -> OpenBranch.find(
+                                this::branchAdmins, entry.gid(), branch.id(), branch.participant(), runtime.identity())
+                                .stream())
+                .filter(branch -> !branch.hasEnded())
+                .toList();
+        if (!open.isEmpty()) {
+            throw new IllegalStateException("Transaction '" + entry.gid() + "' "
+                    + OpenBranch.refusal(open, entry.state().isCommit()));
+        }
     }
 }

@@ -266,7 +266,7 @@ final class FirstPhase {
             }
             Duration delay = runtime.delay(attempt);
             log.warn(
-                    "Transaction {} {}: {} attempt {} got {}. Next attempt in {} ms. The transaction is aborted at its"
+                    "Transaction {} {}: {} attempt {} failed: {}. Next attempt in {} ms. The transaction is aborted at its"
                             + " deadline, in {} ms",
                     gid,
                     name(branch),

@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.time.Scheduler;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +44,11 @@ final class ParticipantFailureLog {
             logged.clear();
         }
         logged.put(place, now);
-        log.warn("{} failed. The same failure is logged with its stack trace once a minute", call, failure);
+        log.warn(
+                "{} failed: {}. The same failure is logged with its stack trace once a minute",
+                call,
+                FailureText.of(failure),
+                failure);
     }
 
     private static String place(Throwable failure) {

@@ -6,6 +6,7 @@ import io.coordkit.internal.budget.Nesting;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -42,6 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("deprecation")
 final class SecondPhase {
+    private static final String AFTER_SILENCE = ". Check that the participant and its database are up and not too slow."
+            + " For a remote participant, also check its address and secret";
     private static final Logger log = LoggerFactory.getLogger(SecondPhase.class);
 
     private final TxnRecord transaction;
@@ -151,15 +154,15 @@ final class SecondPhase {
         } else {
             Duration delay = runtime.delay(attempt);
             log.warn(
-                    "Transaction {} branch {} ({}): {} attempt {} got {}. {}. Check that the"
-                            + " participant and its database are up, and that its address and secret are right",
+                    "Transaction {} branch {} ({}): {} attempt {} failed: {}. {}{}",
                     transaction.gid(),
                     branch.id(),
                     branch.participant(),
                     operation(),
                     attempt,
                     Answers.line(reply, failure),
-                    next(attempt, delay));
+                    next(attempt, delay),
+                    Answers.isSilence(failure) ? AFTER_SILENCE : "");
             repeat(branch, attempt, delay);
         }
     }
@@ -236,7 +239,8 @@ final class SecondPhase {
     /** Marks the transaction for an operator. It stays unfinished. */
     private void giveUp(TxnBranch branch, int attempt, String why) {
         note(branch, attempt, false, why);
-        String problems = BranchProgress.note(progress.values());
+        String problems =
+                StuckNote.of(progress().stream().map(BranchProgress::details).toList());
         log.error(
                 "Transaction {} branch {} ({}): {} is given up after attempt {}: {}. The decision stands and is kept in"
                         + " the log. {}. {}",

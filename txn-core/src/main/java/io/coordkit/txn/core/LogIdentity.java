@@ -23,8 +23,6 @@ import java.util.function.Supplier;
 public final class LogIdentity {
     private static final PermanentEntry ENTRY = new PermanentEntry(TxnEntry.IDENTITY, "no transaction: this log is");
 
-    private static final int MARK_LENGTH = 4;
-
     private LogIdentity() {}
 
     /**
@@ -35,11 +33,7 @@ public final class LogIdentity {
      * @param coordinator the coordinator's name in its log
      */
     public static String marked(String coordinator, String identity) {
-        return coordinator + '#' + mark(identity);
-    }
-
-    private static String mark(String identity) {
-        return identity.substring(0, Math.min(MARK_LENGTH, identity.length()));
+        return coordinator + '#' + CoordinatorId.markOf(identity);
     }
 
     /**
@@ -56,7 +50,7 @@ public final class LogIdentity {
             return coordinator;
         }
         String mark = marked.get().mark();
-        if (!replaced.contains(mark) && !mark.equals(mark(identity.get()))) {
+        if (!replaced.contains(mark) && !mark.equals(CoordinatorId.markOf(identity.get()))) {
             throw new TxnException(
                     Kind.NOT_CONFIGURED,
                     "Coordinator '" + coordinator

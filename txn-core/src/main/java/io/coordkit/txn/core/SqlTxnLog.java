@@ -22,6 +22,7 @@ import io.coordkit.txn.core.internal.sql.LeaseTable;
 import io.coordkit.txn.core.internal.sql.LogDatabase;
 import io.coordkit.txn.core.internal.sql.LogTable;
 import io.coordkit.txn.core.internal.sql.OwnWrites;
+import io.coordkit.txn.core.internal.sql.SharedDecisions;
 import io.coordkit.txn.core.internal.sql.SqlClaims;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.LogAccess;
@@ -37,6 +38,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -48,7 +51,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Promised:</b> a decision that this log has returned is stored with all branches and payloads. Every process
  * that opens the same database finds it. A transaction is decided only once, by an INSERT with its global id (gid) as
- * the primary key. Before the caller gets its answer, the decision takes one statement and one forced write to disk. If
+ * the primary key. Before the caller gets its answer, the decision takes one statement and one forced write to disk.
+ * Under load, several decisions share that statement, except on H2. If
  * the application writes to the same database, its writes and the decision can be committed together, with a single
  * forced write.
  *
@@ -69,6 +73,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     private final LeaseTable leases;
     private final DecisionLimit limit;
     private final LogAccess access;
+    private final SharedDecisions decisions;
 
     private SqlTxnLog(SqlLogAccess tables, DecisionLimit limit) {
         this.database = tables.database();
@@ -76,6 +81,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
         this.leases = tables.leases();
         this.access = tables;
         this.limit = limit;
+        this.decisions = new SharedDecisions(database, table, this::decide);
     }
 
     /**
@@ -175,6 +181,11 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     @Override
     public TxnRecord decide(TxnProposal proposal, TxnFacts facts) {
         return unlessTooLarge(proposal, facts, () -> write(proposal, facts));
+    }
+
+    @Override
+    public CompletionStage<TxnRecord> decideAsync(TxnProposal proposal, TxnFacts facts, Executor blocking) {
+        return decisions.decide(proposal, facts, blocking);
     }
 
     private TxnRecord write(TxnProposal proposal, TxnFacts facts) {

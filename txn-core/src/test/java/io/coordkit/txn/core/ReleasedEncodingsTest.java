@@ -2,9 +2,11 @@ package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.core.internal.PermanentEntry;
 import io.coordkit.txn.internal.CoordinatorId;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.BranchReply;
@@ -34,7 +36,7 @@ class ReleasedEncodingsTest {
 
     @Test
     void causes_areWordsInNotesGidsAndRefusals() {
-        assertThat(StuckTransactions.noteOf("2", "stock", 9, "HEURISTIC: lost"))
+        assertThat(StuckNote.part(new TxnDetails.Branch("2", "stock", false, 9, "HEURISTIC: lost")))
                 .isEqualTo("branch 2 (stock): 9 attempts, last HEURISTIC: lost");
         assertThat(StuckTransactions.REPORT).isEqualTo("coordkit:diverged:");
         assertThat(GuardedCalls.FORBIDDEN).isEqualTo("its code did something forbidden: ");

@@ -54,7 +54,8 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                         ? TryReply.done(Payload.of(ack.getResult().toByteArray()))
                         : TryReply.of(new BranchReply.Done()),
                 failure -> RefusalStatuses.fromFailure(failure).map(TryReply::of),
-                OptionalHeaders.sending(OptionalHeaders.REPEAT, call.isRepeat() ? "1" : ""));
+                OptionalHeaders.sending(OptionalHeaders.REPEAT, call.isRepeat() ? "1" : ""),
+                OptionalHeaders.sending(OptionalHeaders.ACTION_DONE, call.isActionDone() ? "1" : ""));
     }
 
     @Override

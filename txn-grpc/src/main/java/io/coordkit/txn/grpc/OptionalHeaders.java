@@ -20,6 +20,9 @@ final class OptionalHeaders implements ServerInterceptor {
     /** {@code 1} for {@link io.coordkit.saga.spi.SagaCall#isRepeat}. */
     static final Metadata.Key<String> REPEAT = key("coordkit-repeat");
 
+    /** {@code 1} for {@link io.coordkit.saga.spi.SagaCall#isActionDone}. */
+    static final Metadata.Key<String> ACTION_DONE = key("coordkit-action-done");
+
     static final Metadata.Key<String> PARTICIPANT = key("coordkit-participant");
     static final Metadata.Key<String> PAYLOAD_HASH = key("coordkit-payload-hash");
     static final Metadata.Key<String> OF_MESSAGE = key("coordkit-headers");

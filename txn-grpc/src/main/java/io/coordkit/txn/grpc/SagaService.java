@@ -53,6 +53,8 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
                             Instant.ofEpochMilli(request.getSentAtMillis()))
                     .withRequest(Payload.of(request.getRequest().toByteArray()))
                     .withRepeat(OptionalHeaders.received(OptionalHeaders.REPEAT).equals("1"))
+                    .withActionDone(OptionalHeaders.received(OptionalHeaders.ACTION_DONE)
+                            .equals("1"))
                     .withForwardOnly(request.getForwardOnly());
         } catch (IllegalArgumentException e) {
             answer.onError(ServerReplies.malformed(e));

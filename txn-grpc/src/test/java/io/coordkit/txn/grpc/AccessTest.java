@@ -250,8 +250,8 @@ class AccessTest {
         } finally {
             StockServer.drop(logDatabase);
         }
-        String away = " no answer: UNAUTHENTICATED: the call has a wrong secret: give both sides the same secret,"
-                + " or let the server accept both";
+        String away = " UNAUTHENTICATED: the call has a wrong secret: give both sides the same secret,"
+                + " or let the server accept both (StatusRuntimeException)";
         assertThat(results)
                 .as("as in the coordinator's log")
                 .containsExactly(

@@ -38,6 +38,7 @@ final class HttpProtocol {
     static final String SENT_AT = "coordkit-sent-at";
     static final String FORWARD_ONLY = "coordkit-forward-only";
     static final String REPEAT = "coordkit-repeat";
+    static final String ACTION_DONE = "coordkit-action-done";
     static final String DESTINATION = "coordkit-destination";
     static final String MESSAGE_ID = "coordkit-message-id";
     static final String KEY = "coordkit-key";

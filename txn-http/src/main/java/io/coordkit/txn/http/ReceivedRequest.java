@@ -69,6 +69,7 @@ final class ReceivedRequest {
                         read(HttpProtocol.SENT_AT, millis -> Instant.ofEpochMilli(Long.parseLong(millis))))
                 .withRequest(Payload.of(body))
                 .withRepeat(optional(HttpProtocol.REPEAT).equals("1"))
+                .withActionDone(optional(HttpProtocol.ACTION_DONE).equals("1"))
                 .withForwardOnly(optional(HttpProtocol.FORWARD_ONLY).equals("1"));
     }
 

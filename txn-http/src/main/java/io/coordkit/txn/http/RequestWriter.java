@@ -51,6 +51,9 @@ final class RequestWriter {
         if (call.isRepeat()) {
             headers.put(HttpProtocol.REPEAT, "1");
         }
+        if (call.isActionDone()) {
+            headers.put(HttpProtocol.ACTION_DONE, "1");
+        }
         if (call.isForwardOnly()) {
             headers.put(HttpProtocol.FORWARD_ONLY, "1");
         }

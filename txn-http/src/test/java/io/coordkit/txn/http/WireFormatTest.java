@@ -116,6 +116,8 @@ class WireFormatTest {
 
             get(saga.compensate(call));
             assertLast("operation: compensate\n", "HTTP/1.1 200", "answer: done\n");
+            get(saga.compensate(call.withActionDone(true)));
+            assertLast("\ncoordkit-action-done: 1\n", "HTTP/1.1 200");
             get(saga.act(call.withForwardOnly(true)));
             assertLast("\ncoordkit-forward-only: 1\n", "HTTP/1.1 200");
         }

@@ -5,6 +5,7 @@ import io.coordkit.internal.Runbook;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.Throttle;
 import io.coordkit.outbox.internal.StoppedMessages;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,6 @@ import org.slf4j.LoggerFactory;
 /** Reports the failed deliveries to one destination, in the log and as events. Thread-safe. */
 final class DeliveryFailureReports {
     private static final int MOST_ERROR_CHARACTERS = 300;
-    private static final int MOST_CAUSES = 20;
     private static final String MORE_TIME = "If the destination needs more time, raise coordkit.outbox.call-timeout";
     private static final Logger log = LoggerFactory.getLogger(DestinationCalls.class);
 
@@ -30,13 +30,7 @@ final class DeliveryFailureReports {
 
     /** Returns the error that is stored for a failure. */
     static String describe(Throwable failure) {
-        Throwable root = failure;
-        for (int depth = 0; depth < MOST_CAUSES && root.getCause() != null; depth++) {
-            root = root.getCause();
-        }
-        String outer = failure.toString();
-        String text =
-                LogText.brief(SecretMasking.hide(outer.contains(root.toString()) ? outer : outer + "; cause: " + root));
+        String text = LogText.brief(FailureText.of(failure));
         return text.substring(0, Math.min(text.length(), MOST_ERROR_CHARACTERS));
     }
 

@@ -9,6 +9,7 @@ import io.coordkit.outbox.internal.StoppedMessages;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +39,16 @@ final class MessageClaims {
         this.executor = executor;
         this.sql = sql;
         this.leaseMillis = lease.toMillis();
+    }
+
+    /** Returns those of the destinations that have no message. Reads at most one message of each. */
+    Set<String> withoutMessages(List<String> destinations) {
+        String any = "(SELECT destination FROM " + sql.byKey() + " WHERE destination = ? LIMIT 1)";
+        String query = String.join(" UNION ALL ", Collections.nCopies(destinations.size(), any));
+        Set<String> empty = new HashSet<>(destinations);
+        call(session -> session.list(row -> row.getString(1), query, destinations))
+                .forEach(empty::remove);
+        return empty;
     }
 
     /** Returns messages in the order of keys and numbers. The first message of each key is its oldest one. */

@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * <p>Two scans take turns. The sweep reads all keys at each poll, which gives the guarantee. The other scan reads only
  * the keys that are known to have messages, for example after a commit in this process. So these keys wait neither for
  * the poll, nor until the sweep has passed a large backlog or many blocked keys. Both claim only first attempts. They
- * leave repeats and suspects to two further scans, which read nothing while there are none. Thread-safe.
+ * leave repeats and suspects to two further scans, which read nothing while there are none.
+ *
+ * <p>A poll begins with one read for all destinations. If this destination has no message, there is no sweep.
+ * Thread-safe.
  */
 final class MessageSender {
 
@@ -50,6 +54,7 @@ final class MessageSender {
 
     private final String name;
     private final SenderParts parts;
+    private final Supplier<Duration> idleTime;
     private final DestinationCalls calls;
     private final OpenBatches open;
     private final Thread thread;
@@ -62,7 +67,7 @@ final class MessageSender {
     /** Where the next sweep begins. Null if it can wait for the poll. */
     private final AtomicReference<@Nullable MessageKey> wanted = new AtomicReference<>();
 
-    /** The first key that this process has written since the last poll, and in the interval before it. */
+    /** The first key that this process has written since {@link #writtenSince}, and in the interval before it. */
     private final AtomicReference<@Nullable MessageKey> written = new AtomicReference<>();
 
     private volatile @Nullable MessageKey writtenBefore;
@@ -80,10 +85,13 @@ final class MessageSender {
     private long nextPoll = System.nanoTime();
     private long nextSupervision = nextPoll;
     private long lastRoom = nextPoll;
+    private long writtenSince = nextPoll;
 
-    MessageSender(String name, Destination destination, SenderParts parts) {
+    /** @param idleTime see {@link io.coordkit.internal.SharedPoll#idleTime} */
+    MessageSender(String name, Destination destination, SenderParts parts, Supplier<Duration> idleTime) {
         this.name = name;
         this.parts = parts;
+        this.idleTime = idleTime;
         this.calls = new DestinationCalls(name, destination, parts);
         this.open = new OpenBatches(parts, calls);
         this.sweep = new MessageScan(name, AttemptKind.FIRST, parts, open, this::wake, this::route);
@@ -274,15 +282,25 @@ final class MessageSender {
     }
 
     private void beginSweep(long now) {
+        boolean readsAll = now - nextPoll >= 0 && poll(now);
         MessageKey from = wanted.getAndSet(null);
-        if (now - nextPoll >= 0) {
-            nextPoll = now + parts.pollInterval().toNanos();
-            writtenBefore = written.getAndSet(null);
-            from = MessageKey.FIRST;
-        }
-        if (from != null) {
+        if (readsAll) {
+            sweep.beginAt(MessageKey.FIRST);
+        } else if (from != null) {
             sweep.beginAt(from);
         }
+    }
+
+    /** Returns false if the destination has no message. */
+    private boolean poll(long now) {
+        long interval = parts.pollInterval().toNanos();
+        if (now - writtenSince >= interval) { // a poll comes earlier when it joins those of other destinations
+            writtenSince = now;
+            writtenBefore = written.getAndSet(null);
+        }
+        Duration idle = idleTime.get();
+        nextPoll = idle.isZero() ? now + interval : System.nanoTime() + idle.toNanos();
+        return idle.isZero();
     }
 
     private void finish() {

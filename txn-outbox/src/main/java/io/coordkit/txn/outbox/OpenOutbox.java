@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.CoordException;
 import io.coordkit.id.Uuids;
 import io.coordkit.internal.LogContext;
+import io.coordkit.internal.SharedPoll;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.ServiceClaims;
@@ -53,6 +54,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     private final OutboxAdmin admin;
     private final Uuids ids = new Uuids();
     private final Map<String, MessageSender> senders = new ConcurrentHashMap<>();
+    private final SharedPoll poll = new SharedPoll(System::nanoTime);
     private final Queue<Runnable> detachments = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -186,7 +188,8 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
 
     @Override
     public void deliverTo(String name, Destination destination) {
-        MessageSender sender = new MessageSender(MessageLimits.name("destination", name), destination, parts);
+        MessageSender sender =
+                new MessageSender(MessageLimits.name("destination", name), destination, parts, () -> idleTime(name));
         parts.framework().requireSynchronous("Destination '" + name + "'", destination, Destination.class);
         requireOpen();
         claims.claim(List.of(name));
@@ -201,6 +204,13 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
             detach();
         }
         sender.start();
+    }
+
+    private Duration idleTime(String destination) {
+        return poll.idleTime(
+                destination,
+                parts.pollInterval(),
+                () -> parts.claims().withoutMessages(List.copyOf(senders.keySet()))::contains);
     }
 
     @Override

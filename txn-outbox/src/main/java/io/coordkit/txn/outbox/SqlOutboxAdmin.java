@@ -13,6 +13,7 @@ import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.outbox.internal.StoppedMessages;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.StoredValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operators' view of the tables. It has no state of its own, and needs no sender. Thread-safe. */
-final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source {
+final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source, StoredValues {
     private static final int MOST_ROWS = 1_000;
     private static final int MOST_CHARACTERS = 300;
     private static final String COMMON = "seq, id, destination, message_key, created_ms, failures, last_error";
@@ -129,6 +130,12 @@ final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source {
     public Optional<Waiting> show(String id) {
         return waiting(StatementSetting.NONE, sql.messages + " WHERE id = ?", MessageLimits.name("id", id)).stream()
                 .findFirst();
+    }
+
+    @Override
+    public List<Value> values(String id) {
+        MessageLimits.name("id", id);
+        return executor.call(REPEATS, session -> new MessageValues(sql, skipped).read(session, id));
     }
 
     private List<Waiting> waiting(StatementSetting plan, String from, Object... arguments) {

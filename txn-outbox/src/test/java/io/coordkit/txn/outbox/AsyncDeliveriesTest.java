@@ -89,7 +89,7 @@ class AsyncDeliveriesTest extends Deliveries {
 
         call(0).answer().completeExceptionally(new IOException("expired"));
         assertThat(call(1).message().attempt()).isEqualTo(2);
-        assertThat(outbox.admin().show(id).orElseThrow().lastError()).isEqualTo("java.io.IOException: expired");
+        assertThat(outbox.admin().show(id).orElseThrow().lastError()).isEqualTo("expired (IOException)");
     }
 
     @Test

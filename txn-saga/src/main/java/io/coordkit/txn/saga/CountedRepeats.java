@@ -2,70 +2,151 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.CrashSuspects;
+import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.saga.spi.SagaCall;
-import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.core.internal.DeathCounter;
+import io.coordkit.txn.core.internal.DeathCounter.Admission;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one call from killing a participant's process again and again. No saga is taken over then, so the participant
- * counts: it commits a count before it runs a repeat, and deletes the count when the repeat has returned or thrown. A
- * first call costs nothing and always runs, and so does the first one after an operator's retry. Thread-safe.
+ * Stores the counts of a {@link DeathCounter} for a participant of sagas. Each action and each compensation has its
+ * count in a row of its own, which the running call does not lock. A call that returns or throws resets its count. A
+ * first call always runs, and so does the first one after an operator's retry. Thread-safe.
  */
-final class CountedRepeats {
+final class CountedRepeats implements DeathCounter.Counts<CountedRepeats.Counted> {
     /** Begins the reason of the refusal. A saga that reads these words needs attention at once. */
     private static final String KILLS = "The call probably kills the participant's process";
 
-    private static final Logger log = LoggerFactory.getLogger(GuardedSagaParticipant.class);
-
     private final SqlExecutor database;
     private final SagaGuardTable table;
-    private final CrashSuspects suspects = new CrashSuspects();
+    private final DeathCounter<Counted> deaths;
 
     /** The counts of repeats that have returned, but that could not be deleted. They are no deaths. */
     private final Set<List<String>> outdated = ConcurrentHashMap.newKeySet();
 
-    CountedRepeats(SqlExecutor database, SagaGuardTable table) {
-        this.database = database;
-        this.table = table;
+    /** A call of an action, or else of a compensation. */
+    record Counted(SagaCall call, boolean isAction) {
+        private String counter() {
+            return CountedRepeats.counter(call.step(), isAction ? "act" : "compensate");
+        }
+
+        private List<String> key() {
+            return List.of(call.run(), counter());
+        }
+
+        @Override
+        public String toString() {
+            return call.toString();
+        }
     }
 
-    /** @param operation separates the count of an action from that of its compensation */
-    TryReply run(SagaCall call, String operation, Supplier<TryReply> work) {
-        if (!call.isRepeat()) {
-            try {
-                return work.get();
-            } catch (CoordException e) { // after an operator's retry, this shows that the call no longer kills
-                forget(call, counter(call.step(), operation));
-                throw e;
-            }
-        }
-        String counter = counter(call.step(), operation);
-        if (outdated.contains(List.of(call.run(), counter))) {
-            delete(call, counter);
-        }
-        int deaths = 1 + database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.repeats(sql, call, counter));
-        if (deaths >= CrashSuspects.MAX_DEATHS) {
-            return SagaGuardRow.refuse(
-                    BranchReply.Code.UNSUPPORTED, KILLS + ": " + (deaths - 1) + " repeats began, and never returned");
-        }
-        if (!suspects.admit(call, deaths)) {
-            throw new ParticipantBusyException(call + " waits for its turn, because a process died during it", null);
-        }
+    CountedRepeats(SqlExecutor database, SagaGuardTable table, Threads threads) {
+        this.database = database;
+        this.table = table;
+        this.deaths = new DeathCounter<>(this, threads);
+    }
+
+    TryReply run(Counted counted, Supplier<TryReply> work) {
+        return counted.call().isRepeat()
+                ? deaths.repeat(counted, work).orElseGet(CountedRepeats::refusal)
+                : first(counted, work);
+    }
+
+    private static TryReply refusal() {
+        return SagaGuardRow.refuse(
+                BranchReply.Code.UNSUPPORTED,
+                KILLS + ": " + (CrashSuspects.MAX_DEATHS - 1) + " repeats began, and never returned");
+    }
+
+    /**
+     * After an operator's retry, any outcome shows that the call no longer kills. An outcome that the guard has stored
+     * needs no write here, because {@link #admit} finds it.
+     */
+    private TryReply first(Counted counted, Supplier<TryReply> work) {
+        TryReply answer;
         try {
-            database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.count(sql, call.run(), counter));
-            return work.get();
-        } finally {
-            forget(call, counter);
+            answer = work.get();
+        } catch (CoordException e) {
+            deaths.takeBack(counted, () -> reset(counted));
+            throw e;
         }
+        if (answer.reply() instanceof BranchReply.Refused refusal
+                && (refusal.code() != BranchReply.Code.BUSINESS
+                        || counted.call().isForwardOnly())) {
+            deaths.takeBack(counted, () -> reset(counted));
+        }
+        return answer;
+    }
+
+    @Override
+    public Admission admit(Counted counted, IntFunction<Admission> rule) {
+        SagaCall call = counted.call();
+        if (outdated.contains(counted.key())) {
+            reset(counted);
+        }
+        int unreturned = call(sql -> table.repeats(sql, call, counted.counter()));
+        if (unreturned > 0 && !reachesLogic(counted)) {
+            reset(counted);
+            return Admission.UNCOUNTED;
+        }
+        Admission admission = rule.apply(unreturned);
+        if (admission == Admission.COUNTED) {
+            count(counted);
+        }
+        return admission;
+    }
+
+    private boolean reachesLogic(Counted counted) {
+        Optional<Integer> state = call(sql -> table.state(sql, counted.call()));
+        return counted.isAction() ? state.isEmpty() : state.equals(Optional.of(SagaGuardRow.DONE));
+    }
+
+    private void count(Counted counted) {
+        try {
+            call(sql -> table.count(sql, counted.call().run(), counted.counter()));
+        } catch (CoordException e) { // the count may have been committed
+            deaths.takeBack(counted, () -> reset(counted));
+            throw e;
+        }
+    }
+
+    @Override
+    public void answered(Counted counted, TryReply answer) {
+        reset(counted);
+    }
+
+    @Override
+    public void failed(Counted counted, Throwable failure) {
+        reset(counted);
+    }
+
+    /** A close proves nothing about the call, so its earlier deaths stay. */
+    @Override
+    public void closed(List<Counted> calls) {
+        calls.forEach(counted -> call(sql -> table.forgetOneRepeat(sql, counted.call(), counted.counter())));
+    }
+
+    private void reset(Counted counted) {
+        outdated.add(counted.key());
+        call(sql -> table.forgetRepeats(sql, counted.call(), counted.counter()));
+        outdated.remove(counted.key());
+    }
+
+    private <T> T call(SqlExecutor.Work<T> work) {
+        return database.call(GuardedCalls.AFTER_CONTENTION, work);
+    }
+
+    void close() {
+        deaths.close();
     }
 
     /** Whether a participant has refused a call because of its deaths. */
@@ -76,21 +157,5 @@ final class CountedRepeats {
     /** The value of the column {@code step} in the row with the count. */
     static String counter(String step, String operation) {
         return operation + " " + SagaPlan.hash(step).substring(0, 32);
-    }
-
-    private void delete(SagaCall call, String counter) {
-        outdated.add(List.of(call.run(), counter));
-        database.call(GuardedCalls.AFTER_CONTENTION, sql -> table.forgetRepeats(sql, call, counter));
-        outdated.remove(List.of(call.run(), counter));
-    }
-
-    private void forget(SagaCall call, String counter) {
-        try {
-            delete(call, counter);
-        } catch (CoordException e) { // the call's own outcome matters more
-            log.debug("{}: the count of repeats stays until the next one returns", call, e);
-        } finally {
-            suspects.leave(call);
-        }
     }
 }

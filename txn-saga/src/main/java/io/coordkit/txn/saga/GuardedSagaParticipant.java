@@ -138,21 +138,21 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
 
     @Override
     public CompletionStage<TryReply> act(SagaCall call) {
-        return answer(call, "act", QueuedCall.action(call), () -> guard.act(call));
+        return answer(call, true, QueuedCall.action(call), () -> guard.act(call));
     }
 
     @Override
     public CompletionStage<BranchReply> compensate(SagaCall call) {
         return CancellableStages.map(
-                answer(call, "compensate", QueuedCall.compensation(call), () -> guard.compensate(call)),
-                TryReply::reply);
+                answer(call, false, QueuedCall.compensation(call), () -> guard.compensate(call)), TryReply::reply);
     }
 
     private CompletionStage<TryReply> answer(
-            SagaCall call, String operation, QueuedCall queued, Statements.Call<TryReply> work) {
+            SagaCall call, boolean isAction, QueuedCall queued, Statements.Call<TryReply> work) {
         LogContext context = LogContext.here(call.sagaId());
         Supplier<TryReply> guarded = () -> calls.run(call, call.run(), call.step(), work);
-        return workers.submit(gate(), queued, () -> traces.call(context, () -> repeats.run(call, operation, guarded)));
+        CountedRepeats.Counted counted = new CountedRepeats.Counted(call, isAction);
+        return workers.submit(gate(), queued, () -> traces.call(context, () -> repeats.run(counted, guarded)));
     }
 
     @Override
@@ -185,6 +185,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     public void close() {
         purge.close();
         workers.close();
+        repeats.close();
         database.release();
     }
 }

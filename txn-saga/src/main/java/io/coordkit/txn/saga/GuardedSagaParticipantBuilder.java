@@ -114,7 +114,7 @@ public final class GuardedSagaParticipantBuilder {
                 logic.name(),
                 guard,
                 new GuardedCalls(new BranchTurns(found.dialect())),
-                new CountedRepeats(database, table),
+                new CountedRepeats(database, table, client.threads()),
                 purge,
                 workers,
                 new ParticipantTraces(dataSource, logic.name()),

@@ -1,12 +1,11 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.LogText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.sql.SqlErrors;
-import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -79,7 +78,7 @@ final class LocalSteps {
         } catch (SQLException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new TxnException(LogText.brief(e), e);
+            throw new CallFailedException("The step failed", e);
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.LogText;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.saga.SagaRow.Attention;
 import io.coordkit.txn.saga.StepNotes.Note;
 import io.coordkit.txn.spi.BranchReply;
@@ -66,15 +66,16 @@ final class RemoteCall {
     }
 
     SagaChange compensate() {
-        reply = await(() -> endpoint.compensate(call));
+        boolean isGuarded = row.note(Note.UNGUARDED) == 0;
+        reply = await(() -> endpoint.compensate(call.withActionDone(isGuarded && row.stepNo < row.done)));
         requireDone(participant, reply);
-        return row.note(Note.UNGUARDED) == 0
+        return isGuarded
                 ? new SagaChange(row).undone()
                 : new SagaChange(row)
                         .stop(
                                 Attention.GUARD_IN_DOUBT,
-                                "An operator has settled this step's action. The participant has undone only what it"
-                                        + " had done itself. Undo what was done by hand, and settle the compensation");
+                                "An operator has settled this step's action. If the participant had done that action itself, it has now"
+                                        + " undone it. Undo what was done by hand, if anything, and settle the compensation");
     }
 
     private <T> T await(Supplier<CompletionStage<T>> send) {
@@ -130,7 +131,7 @@ final class RemoteCall {
             return Uninterruptibly.get(stage.toCompletableFuture(), timeout);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new TxnException("Participant '" + participant + "' failed: " + LogText.brief(cause), cause);
+            throw new CallFailedException("Participant '" + participant + "' failed", cause);
         } catch (TimeoutException e) {
             throw new TxnException("Participant '" + participant + "' did not answer within " + timeout, e);
         }

@@ -21,10 +21,20 @@ record RowDetails(SagaRow row) implements SagaDetails, AttentionCause.Item {
 
     private record StoredChange(Instant time, String action, String who, String why) implements SagaDetails.Change {}
 
+    private record StoredWait(boolean isForSignal, Optional<Instant> until) implements SagaDetails.Wait {}
+
     @Override
     public String revision() {
+        long signals = row.slots.stream().filter(WaitSlot::isFilled).count();
         return row.start.run().substring(0, 8) + "." + SagaRow.STATES.indexOf(row.state) + "." + (row.stepNo + 1) + "."
-                + (row.needsAttention() ? row.epoch : 0);
+                + (row.needsAttention() ? row.epoch : 0) + (signals == 0 ? "" : "." + signals);
+    }
+
+    @Override
+    public Optional<SagaDetails.Wait> waitsFor() {
+        return row.awaited()
+                .map(slot -> new StoredWait(
+                        row.current().isSignal(), time(slot.untilMs()).filter(until -> slot.isOpen())));
     }
 
     @Override
@@ -33,7 +43,9 @@ record RowDetails(SagaRow row) implements SagaDetails, AttentionCause.Item {
         for (StepList.Entry step : row.start.steps().entries()) {
             steps.add(new StoredStep(
                     step.name(),
-                    step.kind().name().toLowerCase(Locale.ROOT),
+                    step.isSignal()
+                            ? "signal"
+                            : step.waits() ? "sleep" : step.kind().name().toLowerCase(Locale.ROOT),
                     step.role().name().toLowerCase(Locale.ROOT),
                     step.participant(),
                     stateOf(steps.size())));
@@ -42,16 +54,36 @@ record RowDetails(SagaRow row) implements SagaDetails, AttentionCause.Item {
     }
 
     private String stateOf(int step) {
-        if (step < row.stepNo) {
+        if (step < Math.min(row.stepNo, row.done)) {
             return "done";
         }
         if (step == row.stepNo) {
-            return row.state.isFinished() ? "unknown" : row.isCompensating() ? "compensating" : "running";
+            return stateOfCurrent();
+        }
+        if (step >= row.done && hasSignal(step)) {
+            // An aborting saga visits such steps after the step of the abort, the last one first.
+            boolean isVisiting = !row.cause.isEmpty()
+                    && (row.stepNo < row.done || row.current().isSignal());
+            return isVisiting && step > row.stepNo ? "compensated" : "signalled";
         }
         if (row.cause.isEmpty() || step > row.done) {
             return "pending";
         }
         return step < row.done ? "compensated" : "no effect";
+    }
+
+    private String stateOfCurrent() {
+        if (!row.current().waits()) {
+            return row.state.isFinished() ? "unknown" : row.isCompensating() ? "compensating" : "running";
+        }
+        if (hasSignal(row.stepNo)) {
+            return row.isCompensating() ? "compensating" : "signalled";
+        }
+        return row.awaited().isPresent() ? "waiting" : row.isGoingForward() ? "running" : "no effect";
+    }
+
+    private boolean hasSignal(int step) {
+        return row.slot(step).filter(WaitSlot::isFilled).isPresent();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.Backoff;
+import io.coordkit.internal.LogText;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaStatus;
 import io.coordkit.saga.SagaStep;
@@ -26,6 +27,7 @@ record RunHandle(
     private static final Backoff POLLS = Backoff.forFailures(Duration.ofMillis(10), Duration.ofMillis(500));
 
     private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+    private static final Duration LONGEST_ARRIVAL = Duration.ofSeconds(30);
 
     @Override
     public SagaRow status() {
@@ -91,6 +93,35 @@ record RunHandle(
                         : Optional.empty());
         stored.ifPresent(engine::changed);
         return stored.isPresent() || !read().cause.isEmpty();
+    }
+
+    @Override
+    public void endWait(String step) throws InterruptedException {
+        long end = System.nanoTime() + LONGEST_ARRIVAL.toNanos();
+        for (int polls = 1; ; polls++) {
+            SagaRow seen = read();
+            int index = seen.start.steps().indexOf(step);
+            if (index < 0 || !seen.start.steps().get(index).waits()) {
+                throw new IllegalArgumentException(
+                        seen + " has no sleep and no signal with the name '" + LogText.brief(step) + "'");
+            }
+            if (!seen.isGoingForward() || seen.needsAttention() || seen.stepNo > index || System.nanoTime() - end > 0) {
+                throw new IllegalStateException(seen + " does not wait at step '" + step + "'"
+                        + (seen.lastError.isEmpty() ? "" : ": " + seen.lastError));
+            }
+            Optional<SagaChange> stored = engine.store.change(
+                    id,
+                    row -> row.awaited()
+                            .filter(slot -> isSame(row) && slot.step() == index && !row.needsAttention())
+                            .map(slot -> new SagaChange(row)
+                                    .waitIsOver(slot.until(slot.readMs()))
+                                    .release(Duration.ZERO)));
+            if (stored.isPresent()) {
+                engine.changed(stored.get());
+                return;
+            }
+            TimeUnit.NANOSECONDS.sleep(POLLS.after(polls).toNanos());
+        }
     }
 
     @Override

@@ -91,10 +91,15 @@ record SagaCauses(QualifiedTable table, SagaTable sagas, ProcessTable processes)
             case NONE -> "";
             case FAILED -> saga + step + " has failed";
             case KEY_FORGOTTEN -> saga + "the service of " + step + " may have forgotten its key";
-            case IN_DOUBT, GUARD_IN_DOUBT -> saga + step + " may be done in part";
+            case IN_DOUBT, GUARD_IN_DOUBT ->
+                attention == Attention.GUARD_IN_DOUBT && state.equals(SagaState.COMPENSATING)
+                        ? saga + "the compensation of " + step + " must be checked"
+                        : saga + step + " may be done in part";
             case STOPPED -> saga + "an operator has stopped " + step;
             case NO_RESULT -> saga + step + " was settled without a usable result";
             case LATE_SUCCESS -> saga + "a call has succeeded after it was settled";
+            case SIGNAL_OVERDUE -> saga + "the signal of " + step + " is overdue";
+            case SIGNAL_UNREADABLE -> saga + "the signal of " + step + " has an unreadable value";
         };
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,12 @@ final class SagaChange {
         static final Computed NOW = new Computed(SagaTable.NOW, List.of());
     }
 
+    /** A change of a slot. It commits together with the row, and fails if the slot's state has changed. */
+    record SlotChange(WaitSlot before, WaitSlot after) {}
+
     final SagaRow before;
     final SagaRow after;
+    final List<SlotChange> slots = new ArrayList<>();
     private final Map<String, Object> computed = new LinkedHashMap<>();
 
     /** After {@link #release}, how long the saga waits. */
@@ -55,7 +60,7 @@ final class SagaChange {
         after.owner = owner;
         after.isTakenOver = (before.isOwned() && !before.owner.equals(owner)) || before.note(Note.DEATHS) > 0;
         computed.put("queue", SagaQueues.RUNNING);
-        return this;
+        return before.attention == SagaRow.Attention.SIGNAL_OVERDUE ? forgetFailures() : this; // the signal has come
     }
 
     /** Sets a number of the current step. */
@@ -84,7 +89,7 @@ final class SagaChange {
         }
         after.done = after.stepNo + 1;
         if (after.isCompensating()) {
-            return moveTo(after.stepNo);
+            return moveTo(lastUnusedSignal(after.start.steps().size()).orElse(after.stepNo));
         }
         if (after.done == after.start.steps().size()) {
             return moveTo(after.done).finish(SagaState.COMPLETED);
@@ -95,8 +100,59 @@ final class SagaChange {
 
     /** Nothing remains of the current step. */
     SagaChange undone() {
-        moveTo(after.stepNo - 1);
+        boolean isStepOfAbort = after.stepNo >= after.done && after.current().waiting() != StepList.Waiting.SIGNAL;
+        return undoBefore(isStepOfAbort ? after.start.steps().size() : after.stepNo);
+    }
+
+    /**
+     * Once the outcome of the step of the abort is known, the saga visits the signal steps that are not done, the last one
+     * first. Their signals may have come early. The steps that are done follow.
+     */
+    private SagaChange undoBefore(int end) {
+        moveTo(lastUnusedSignal(end).orElse(Math.min(after.stepNo, after.done) - 1));
         return after.stepNo < 0 ? finish(SagaState.COMPENSATED) : this;
+    }
+
+    private OptionalInt lastUnusedSignal(int end) {
+        return after.start.steps().lastSignal(after.done, end);
+    }
+
+    /** Takes the value of the current step's signal. If the saga has aborted, the compensation comes next. */
+    SagaChange signalled(byte[] value) {
+        after.results = StepResults.withSignal(after.results, after.stepNo, value);
+        return after.isCompensating() ? moveTo(after.stepNo) : acted(null);
+    }
+
+    /** Leaves the saga in the database until this time, or until its signal comes. */
+    SagaChange waitUntil(WaitSlot slot, long untilMs) {
+        if (!slot.isReached()) {
+            slot(slot, slot.until(untilMs));
+        }
+        return note(Note.DEATHS, 0).forgetFailures().release(Duration.ofMillis(untilMs - slot.readMs()));
+    }
+
+    /** The current sleep has ended, or the current signal has timed out. */
+    SagaChange waitIsOver(WaitSlot slot) {
+        if (!after.current().isSignal()) {
+            return acted(null);
+        }
+        String reason = "The signal '" + after.current().name() + "' has not come in time";
+        if (after.current().role() != StepList.Role.THEN) {
+            return close(slot).abort("timeout", reason);
+        }
+        return slot(slot, slot).stop(SagaRow.Attention.SIGNAL_OVERDUE, reason + ", and the saga can only go forward");
+    }
+
+    /** Makes later signals too late. */
+    SagaChange close(WaitSlot slot) {
+        boolean takesSignals =
+                slot.isOpen() && after.start.steps().get(slot.step()).isSignal();
+        return takesSignals ? slot(slot, slot.with(WaitSlot.State.CLOSED, WaitSlot.NO_VALUE)) : this;
+    }
+
+    SagaChange slot(WaitSlot old, WaitSlot next) {
+        slots.add(new SlotChange(old, next));
+        return this;
     }
 
     /** Aborts while the outcome of the current action is unknown. A local action cannot commit after this change. */
@@ -114,15 +170,17 @@ final class SagaChange {
         after.state = SagaState.COMPENSATING;
         after.cause = cause;
         after.reason = reason.substring(0, Math.min(reason.length(), MAX_REASON));
-        boolean isStopped =
-                after.attention == SagaRow.Attention.STOPPED && after.current().role() == StepList.Role.STEP;
+        boolean isStopped = after.attention == SagaRow.Attention.STOPPED
+                && after.current().role() == StepList.Role.STEP
+                && !after.current().waits();
         if (after.isInDoubt || isStopped || (mayTakeEffect && isHeld())) {
             return this; // An operator may be working on this step by hand, so the saga still needs attention.
         }
+        int end = after.start.steps().size();
         if (after.attention == SagaRow.Attention.LATE_SUCCESS) {
-            return undone().stop(before.attention, before.lastError);
+            return undoBefore(end).stop(before.attention, before.lastError);
         }
-        return mayTakeEffect ? forgetFailures() : undone();
+        return mayTakeEffect ? forgetFailures() : undoBefore(end);
     }
 
     /** Whether neither the deadline nor a cancellation may let a call begin. */
@@ -152,7 +210,6 @@ final class SagaChange {
             return this;
         }
         after.owner = "";
-
         computed.put("queue", SagaQueues.waiting(after.storedPlan(), after.stepNo));
         long waitMs = after.needsAttention() ? SagaRow.NEVER : wait.toMillis();
         boolean hasDeadline = after.isCancellable() && !after.isInDoubt && !isHeld();

@@ -79,12 +79,13 @@ final class SagaCleanup {
         if (!options.participants().isEmpty()) {
             store.call(store.queues()::unforgotten).forEach((queue, steps) -> {
                 if (options.participants().keySet().containsAll(steps.participants()) && busy.add(queue)) {
-                    callers.execute(() -> forget(queue, steps.participants()));
+                    callers.execute(() -> forget(queue, steps));
                 }
             });
         }
         pace.purgeUnlessIdle(
-                options.pollInterval(), () -> store.call(sql -> store.queues().purge(sql, options.retention())));
+                options.pollInterval(),
+                () -> store.call(sql -> store.queues().purge(sql, options.retention(), store.waits())));
         long now = System.nanoTime();
         if (reports.isObserved && now - nextCount >= 0) {
             reports.counted(admin.versions());
@@ -115,13 +116,13 @@ final class SagaCleanup {
         }
     }
 
-    private void forget(String queue, List<String> participants) {
+    private void forget(String queue, StepList steps) {
         try {
             List<SagaQueues.Finished> page;
             do {
                 page = store.call(sql -> store.queues().firstOf(sql, queue));
                 if (!page.isEmpty()) {
-                    forget(page, participants);
+                    forget(page, steps);
                 }
             } while (page.size() == SagaCall.MAX_FORGOTTEN && !callers.isShutdown());
             failing.remove(queue);
@@ -129,7 +130,7 @@ final class SagaCleanup {
             if (failing.add(queue) && !callers.isShutdown()) {
                 log.warn(
                         KEPT + "Restore the participant, and the call is repeated by itself: {}",
-                        participants,
+                        steps.participants(),
                         LogText.brief(e));
             }
         } finally {
@@ -137,11 +138,11 @@ final class SagaCleanup {
         }
     }
 
-    private void forget(List<SagaQueues.Finished> sagas, List<String> participants) {
+    private void forget(List<SagaQueues.Finished> sagas, StepList steps) {
         List<String> all = sagas.stream()
                 .flatMap(saga -> CallKeys.runs(saga.run(), saga.notes()))
                 .toList();
-        for (String name : participants) {
+        for (String name : steps.participants()) {
             SagaEndpoint endpoint =
                     Objects.requireNonNull(options.participants().get(name));
             for (int from = 0; from < all.size(); from += SagaCall.MAX_FORGOTTEN) {
@@ -151,7 +152,7 @@ final class SagaCleanup {
             }
         }
         store.call(sql -> {
-            store.queues().forgotten(sql, sagas);
+            store.queues().forgotten(sql, sagas, steps);
             return true;
         });
     }

@@ -15,16 +15,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sagas that this process can continue: those that are due, and those whose owner has died or lost them. It
- * hands them to their pools, whose threads claim them.
+ * Finds the sagas that this process can continue: those that are due, those whose signal has come, and those whose
+ * owner has died or lost them. It hands them to their pools, whose threads claim them.
  *
  * <p>A process takes the oldest sagas first. If several processes did that with one backlog, each would try to claim each
  * saga. So a process that has met a competitor reads longer pages, and chooses from them at random. Thread-safe.
  */
 final class SagaDispatcher {
     private static final Duration FIRST_LOOK = Duration.ofMillis(10);
+
+    /** A signal is usually the last write of a short transaction. */
+    private static final Duration FIRST_LOOK_FOR_SIGNAL = Duration.ofMillis(2);
 
     /** Many requests in a row share one scan. */
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
@@ -39,6 +44,7 @@ final class SagaDispatcher {
 
     private final SagaEngine engine;
     private final SagaStore store;
+    private final SignalScan signals;
     private final Duration interval;
     private final BackgroundLoop loop;
 
@@ -58,6 +64,7 @@ final class SagaDispatcher {
     SagaDispatcher(SagaEngine engine, SagaStore store, Duration interval) {
         this.engine = engine;
         this.store = store;
+        this.signals = new SignalScan(engine, store);
         this.interval = interval;
         this.loop = new BackgroundLoop(
                 store.client().threads(),
@@ -90,6 +97,20 @@ final class SagaDispatcher {
         loop.wakeIn(FIRST_LOOK);
     }
 
+    void expectSignal() {
+        expectCommit();
+        loop.wakeIn(FIRST_LOOK_FOR_SIGNAL);
+    }
+
+    /** Call this after the commit of a signal, with its saga if that was waiting. The saga then needs no scan. */
+    void signalled(SagaQueues.@Nullable Candidate waiter) {
+        if (waiter == null || !engine.isRunning()) {
+            wake();
+        } else {
+            handOver(waiter, false);
+        }
+    }
+
     /** Spares a database that fails. */
     void backOff() {
         loop.pause(interval);
@@ -104,13 +125,15 @@ final class SagaDispatcher {
             return;
         }
         long now = System.nanoTime();
+        if (signals.scan(saga -> handOver(saga, false))) {
+            wake();
+        }
         if (now - lastOrphanScan >= interval.toNanos() / 2) {
             lastOrphanScan = now;
             handOverOrphans();
         }
-        List<SagaQueues.Candidate> found = new ArrayList<>();
         boolean competes = isRecent(lastCompetition);
-        engine.plans.values().forEach(plan -> found.addAll(due(plan, competes ? PAGE_FACTOR_IN_COMPETITION : 1)));
+        List<SagaQueues.Candidate> found = new ArrayList<>(due(competes ? PAGE_FACTOR_IN_COMPETITION : 1));
         found.sort(Comparator.comparingLong(SagaQueues.Candidate::dueInMs));
         if (competes) {
             long due = found.stream().filter(saga -> saga.dueInMs() <= 0).count();
@@ -146,8 +169,33 @@ final class SagaDispatcher {
                         saga, !saga.owner().equals(engine.owner) && ProcessTable.hasDied(saga.owner(), living)));
     }
 
+    /** Reads the pages of all definitions together. */
+    private List<SagaQueues.Candidate> due(int pageFactor) {
+        Map<List<String>, Integer> limits = new LinkedHashMap<>();
+        engine.plans.values().forEach(plan -> limits.putAll(pagesOf(plan, pageFactor)));
+        if (limits.isEmpty()) {
+            return List.of();
+        }
+        StatementSetting setting =
+                isRecent(lastBacklog) ? SagaQueues.forBacklog(store.dialect()) : StatementSetting.NONE;
+        List<SagaQueues.Candidate> found =
+                store.call(sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
+        found.stream()
+                .filter(saga -> saga.dueInMs() <= 0)
+                .flatMap(saga ->
+                        Stream.ofNullable(planOf(saga)).map(plan -> plan.pools().get(saga.stepNo())))
+                .collect(Collectors.groupingBy(pool -> pool, Collectors.counting()))
+                .forEach((pool, count) -> {
+                    if (count > pool.places()) {
+                        lastBacklog = System.nanoTime();
+                        pool.callWhenFree();
+                    }
+                });
+        return found;
+    }
+
     /** A page is longer than its pool has places, so that a backlog shows and brings another scan. */
-    private List<SagaQueues.Candidate> due(SagaPlan<?> plan, int pageFactor) {
+    private static Map<List<String>, Integer> pagesOf(SagaPlan<?> plan, int pageFactor) {
         Map<List<String>, Integer> limits = new LinkedHashMap<>();
         List<String> settled = new ArrayList<>();
         for (int step = 0; step < plan.pools().size(); step++) {
@@ -159,29 +207,18 @@ final class SagaDispatcher {
                 pool.callWhenFree();
             }
         }
-        if (limits.isEmpty()) {
-            return List.of();
+        if (!settled.isEmpty()) {
+            limits.put(settled, SETTLED_PAGE);
         }
-        limits.put(settled, SETTLED_PAGE);
-        StatementSetting setting =
-                isRecent(lastBacklog) ? SagaQueues.forBacklog(store.dialect()) : StatementSetting.NONE;
-        List<SagaQueues.Candidate> found =
-                store.call(sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
-        found.stream()
-                .filter(saga -> saga.dueInMs() <= 0)
-                .collect(Collectors.groupingBy(saga -> plan.pools().get(saga.stepNo()), Collectors.counting()))
-                .forEach((pool, count) -> {
-                    if (count > pool.places()) {
-                        lastBacklog = System.nanoTime();
-                        pool.callWhenFree();
-                    }
-                });
-        return found;
+        return limits;
+    }
+
+    private @Nullable SagaPlan<?> planOf(SagaQueues.Candidate saga) {
+        return engine.plans.get(engine.plans.containsKey(saga.plan()) ? saga.plan() : SagaPlan.twin(saga.plan()));
     }
 
     private void handOver(SagaQueues.Candidate saga, boolean hasOwnerDied) {
-        SagaPlan<?> plan =
-                engine.plans.get(engine.plans.containsKey(saga.plan()) ? saga.plan() : SagaPlan.twin(saga.plan()));
+        SagaPlan<?> plan = planOf(saga);
         if (plan == null || handedOver.contains(saga.run())) {
             return;
         }
@@ -194,14 +231,14 @@ final class SagaDispatcher {
         SagaTask task = new SagaTask(engine, plan, saga.run(), pool);
         task.start(() -> {
             try {
-                return engine.isRunning() ? claim(saga, task, hasOwnerDied) : Optional.empty();
+                return engine.isRunning() ? claim(saga, plan, task, hasOwnerDied) : Optional.empty();
             } finally {
                 handedOver.remove(saga.run());
             }
         });
     }
 
-    private Optional<SagaRow> claim(SagaQueues.Candidate saga, SagaTask task, boolean hasOwnerDied) {
+    private Optional<SagaRow> claim(SagaQueues.Candidate saga, SagaPlan<?> plan, SagaTask task, boolean hasOwnerDied) {
         boolean isOrphan = !saga.owner().isEmpty();
         Optional<SagaChange> claimed = store.call(sql -> {
             Optional<SagaRow> stored = store.sagas().find(sql, saga.id());
@@ -213,6 +250,9 @@ final class SagaDispatcher {
             Optional<SagaChange> change = stored.filter(
                             row -> row.start.run().equals(saga.run()) && row.epoch == saga.epoch())
                     .map(row -> claimOrPostpone(row, task, hasOwnerDied));
+            if (change.isPresent() && !isOrphan && change.get().after.isOwned()) {
+                signals.takeWithClaim(sql, plan, change.get());
+            }
             boolean isClaimed = change.isPresent()
                     && (!isOrphan || store.sagas().isFree(sql, saga.id()))
                     && store.sagas().write(sql, change.get());

@@ -76,7 +76,7 @@ final class SagaEngine {
         this.hook = store.client().hook();
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
-        this.admin = new SqlSagaAdmin(store, this::changed, () -> {});
+        this.admin = new SqlSagaAdmin(store, plans, this::changed, () -> {});
         this.cleanup = new SagaCleanup(store, options, admin, reports);
         this.renewals = new BackgroundLoop(
                 store.client().threads(),
@@ -102,6 +102,9 @@ final class SagaEngine {
 
     <I> SagaPlan<I> plan(Saga<I> saga) {
         StepList steps = StepList.of(saga);
+        if (!steps.waits().isEmpty()) {
+            store.waits().state().require(saga + " has a step that waits, and so");
+        }
         for (String participant : steps.participants()) {
             if (!options.participants().containsKey(participant)) {
                 throw new ConfigurationException(saga + " calls participant '" + participant + "', which is not"
@@ -155,7 +158,7 @@ final class SagaEngine {
 
     /** Stores a change of the owner, and returns it. Empty if this process has lost the saga. */
     Optional<SagaChange> store(SagaChange change) {
-        return store.call(sql -> store.sagas().write(sql, change)) ? Optional.of(change) : Optional.empty();
+        return store.call(sql -> store.write(sql, change)) ? Optional.of(change) : Optional.empty();
     }
 
     /** Call this once for each stored change. */

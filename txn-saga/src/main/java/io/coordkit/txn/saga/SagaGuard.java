@@ -25,6 +25,9 @@ import java.util.Optional;
  * <tr><td>compensation</td><td>record only</td><td>run</td><td>done</td><td>done</td></tr>
  * </table>
  *
+ * <p>If a compensation says that its action is done, "no row" means that the row is lost. The call is refused, and its
+ * insert is rolled back. So a retry works once an operator has brought the row back.
+ *
  * <p>A refusal rolls back the business writes together with the row. A second transaction then stores the refusal, and
  * only then is it sent. If a repeated call has written the row in between, the answer is that of the row.
  *
@@ -152,6 +155,13 @@ final class SagaGuard {
                     BranchReply.Code.LATE_TRY,
                     call + " was sent at " + call.sentAt() + ", more than " + oldestCall + " ago. Its saga may have"
                             + " ended. If the saga is still open, correct the clocks of both services");
+        }
+        if (row.isEmpty() && state == SagaGuardRow.COMPENSATED && call.isActionDone()) {
+            throw new RefusedException(
+                    BranchReply.Code.HEURISTIC,
+                    "The action took effect, but its guard row is missing, so nothing was undone. Move or restore the"
+                            + " rows of " + SagaGuardTable.NAME + ", and retry. Or undo the action by hand, and settle"
+                            + " the compensation. " + call);
         }
         return row;
     }

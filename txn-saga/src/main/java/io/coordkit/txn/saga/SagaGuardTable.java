@@ -95,6 +95,11 @@ final class SagaGuardTable {
         return sql.update("UPDATE " + table + " SET state = state + ?" + ONE + before, change, key(call)) == 1;
     }
 
+    /** Reads the committed state of a step, without waiting for a running call. Empty if the step has no row. */
+    Optional<Integer> state(Statements sql, SagaCall call) throws SQLException {
+        return sql.first(row -> row.getInt(1), "SELECT state FROM " + table + ONE, key(call));
+    }
+
     /** Reads a count of {@link CountedRepeats}. It has a row of its own, whose step is the name of the counter. */
     int repeats(Statements sql, SagaCall call, String counter) throws SQLException {
         return sql.first(row -> row.getInt(1), "SELECT seen FROM " + table + ONE, call.run(), counter)
@@ -105,6 +110,10 @@ final class SagaGuardTable {
     boolean count(Statements sql, String run, String name) throws SQLException {
         List<@Nullable Object> row = Arrays.asList(run, name, participant, "-", "-", SagaGuardRow.COMPENSATED, null);
         return sql.dialect().insertOrCount(sql, rows, List.of(run, name), row);
+    }
+
+    int forgetOneRepeat(Statements sql, SagaCall call, String counter) throws SQLException {
+        return sql.update("UPDATE " + table + " SET seen = seen - 1" + ONE + " AND seen > 0", call.run(), counter);
     }
 
     int forgetRepeats(Statements sql, SagaCall call, String counter) throws SQLException {

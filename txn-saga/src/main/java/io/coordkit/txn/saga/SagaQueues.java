@@ -11,6 +11,7 @@ import io.coordkit.sql.DatabaseKind;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,11 @@ final class SagaQueues {
 
     private static final String UNFORGOTTEN = "x";
     private static final String FORGOTTEN = "z";
+    private static final String FORGOTTEN_WITH_SLOTS = "zw";
     private static final String CANDIDATE = "SELECT id, run_id, epoch, plan, step_no, owner, ";
+
+    /** Databases nest the parts of a union, and so limit their number. */
+    private static final int PAGES_PER_STATEMENT = 100;
 
     private final QualifiedTable table;
     private final String now;
@@ -58,7 +63,11 @@ final class SagaQueues {
     }
 
     static String finished(SagaRow.Start saga) {
-        return saga.steps().participants().isEmpty() ? FORGOTTEN : UNFORGOTTEN + saga.plan();
+        return saga.steps().participants().isEmpty() ? forgotten(saga.steps()) : UNFORGOTTEN + saga.plan();
+    }
+
+    private static String forgotten(StepList steps) {
+        return steps.waits().isEmpty() ? FORGOTTEN : FORGOTTEN_WITH_SLOTS;
     }
 
     /**
@@ -73,15 +82,25 @@ final class SagaQueues {
 
     /** Returns the first sagas of each group of queues, as far as they are due within the given time. */
     List<Candidate> due(Statements sql, Map<List<String>, Integer> limits, Duration within) throws SQLException {
-        String pages = limits.entrySet().stream()
+        List<Map.Entry<List<String>, Integer>> pages = List.copyOf(limits.entrySet());
+        List<Candidate> found = new ArrayList<>();
+        for (int from = 0; from < pages.size(); from += PAGES_PER_STATEMENT) {
+            found.addAll(read(sql, pages.subList(from, Math.min(pages.size(), from + PAGES_PER_STATEMENT)), within));
+        }
+        return found;
+    }
+
+    private List<Candidate> read(Statements sql, List<Map.Entry<List<String>, Integer>> pages, Duration within)
+            throws SQLException {
+        String union = pages.stream()
                 .map(page -> "(" + CANDIDATE + "due_ms - " + now + " FROM " + table + " WHERE queue IN ("
                         + Statements.marks(page.getKey()) + ") AND due_ms <= " + now + " + " + within.toMillis()
                         + " ORDER BY queue, due_ms LIMIT " + page.getValue() + ")")
                 .collect(Collectors.joining(" UNION ALL "));
         return sql.list(
                 SagaQueues::candidate,
-                pages,
-                limits.keySet().stream().flatMap(List::stream).toList());
+                union,
+                pages.stream().flatMap(page -> page.getKey().stream()).toList());
     }
 
     /** Returns the sagas that have an owner. Each process owns only a limited number. */
@@ -89,7 +108,7 @@ final class SagaQueues {
         return sql.list(SagaQueues::candidate, CANDIDATE + "0 FROM " + table + " WHERE queue = '" + RUNNING + "'");
     }
 
-    private static Candidate candidate(ResultSet row) throws SQLException {
+    static Candidate candidate(ResultSet row) throws SQLException {
         return new Candidate(
                 row.getString(1),
                 row.getString(2),
@@ -141,23 +160,54 @@ final class SagaQueues {
     }
 
     /** Lets the purge delete these sagas. Other processes may do the same meanwhile. */
-    void forgotten(Statements sql, List<Finished> sagas) throws SQLException {
+    void forgotten(Statements sql, List<Finished> sagas, StepList steps) throws SQLException {
         List<String> ids = sagas.stream().map(Finished::id).toList();
-        // MySQL would scan a small table, and wait for each row that an open transaction has written.
-        String byKey = sql.dialect().kind() == DatabaseKind.MYSQL ? " FORCE INDEX (PRIMARY)" : "";
         sql.update(
-                "UPDATE " + table + byKey + " SET queue = '" + FORGOTTEN + "' WHERE id IN (" + Statements.marks(ids)
-                        + ") AND attention = 0 AND run_id IN (" + Statements.marks(ids) + ")",
+                "UPDATE " + byKey(sql.dialect(), table) + " SET queue = '" + forgotten(steps) + "' WHERE id IN ("
+                        + Statements.marks(ids) + ") AND attention = 0 AND run_id IN (" + Statements.marks(ids) + ")",
                 ids,
                 sagas.stream().map(Finished::run).toList());
     }
 
+    /** Names a table in a write. MySQL would scan a small one, and wait for each row that an open transaction has written. */
+    static String byKey(Dialect dialect, QualifiedTable table) {
+        return table + (dialect.kind() == DatabaseKind.MYSQL ? " FORCE INDEX (PRIMARY)" : "");
+    }
+
     /** Deletes one batch of the sagas whose retention is over, and returns their number. */
-    int purge(Statements sql, Duration retention) throws SQLException {
-        String old = "queue = '" + FORGOTTEN + "' AND due_ms < " + now + " - ?";
-        return new OldRows(table, List.of("id"), old, List.of(retention.toMillis()))
+    int purge(Statements sql, Duration retention, WaitTable waits) throws SQLException {
+        int deleted = new OldRows(table, List.of("id"), olderIn(FORGOTTEN), List.of(retention.toMillis()))
                 .oldestFirst("queue, due_ms")
                 .deleteSome(sql, PurgeRateLimit.BATCH);
+        return deleted == PurgeRateLimit.BATCH || !waits.state().isUsable()
+                ? deleted
+                : deleted + purgeWithSlots(sql, retention, waits, PurgeRateLimit.BATCH - deleted);
+    }
+
+    private int purgeWithSlots(Statements sql, Duration retention, WaitTable waits, int limit) throws SQLException {
+        List<Finished> old = sql.list(
+                row -> new Finished(row.getString(1), row.getString(2), StepNotes.NONE),
+                "SELECT id, run_id FROM " + table + " WHERE " + olderIn(FORGOTTEN_WITH_SLOTS)
+                        + " ORDER BY queue, due_ms LIMIT " + limit,
+                retention.toMillis());
+        if (old.isEmpty()) {
+            return 0;
+        }
+        List<String> runs = old.stream().map(Finished::run).toList();
+        waits.delete(sql, runs); // first, because nothing finds a slot without its saga
+        List<Object> arguments = new ArrayList<>(old.stream().map(Finished::id).toList());
+        arguments.addAll(runs);
+        String marks = Statements.marks(runs);
+        return new OldRows(
+                        table,
+                        List.of("id"),
+                        "id IN (" + marks + ") AND attention = 0 AND run_id IN (" + marks + ")",
+                        arguments)
+                .deleteSome(sql, limit);
+    }
+
+    private String olderIn(String queue) {
+        return "queue = '" + queue + "' AND due_ms < " + now + " - ?";
     }
 
     /** The open sagas of one plan. */

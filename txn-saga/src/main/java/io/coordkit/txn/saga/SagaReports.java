@@ -83,7 +83,7 @@ final class SagaReports {
             observer.on(new Finished(row, Duration.ofMillis(row.now() - row.start.startedMs())));
         } else if (row.needsAttention() && row.attention != change.before.attention) {
             log.error(
-                    "{} has stopped: {}. {}. To see what to do, run: {}",
+                    "{} waits for an operator: {}. {}. To see what to do, run: {}",
                     row,
                     row.lastError,
                     Runbook.SAGA.see(),

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A saga as it is stored. The script of the table describes the columns. Only {@link SagaTable} and {@link SagaChange}
+ * A saga as it is stored. The script of the table describes the columns. Only the tables and {@link SagaChange}
  * set the fields, before they share the object. After that, it never changes.
  */
 final class SagaRow implements SagaStatus {
@@ -34,7 +34,11 @@ final class SagaRow implements SagaStatus {
         /** An operator has reported an action as done, but without a usable result. */
         NO_RESULT(6),
         /** See {@link LateSuccess}. Only this one can concern an earlier step, or a finished saga. */
-        LATE_SUCCESS(7);
+        LATE_SUCCESS(7),
+        /** A signal has timed out in a saga that cannot abort. Its slot stays open. */
+        SIGNAL_OVERDUE(8),
+        /** The step cannot read the value of its signal. */
+        SIGNAL_UNREADABLE(9);
 
         final int code;
 
@@ -43,7 +47,12 @@ final class SagaRow implements SagaStatus {
         }
 
         boolean isRetrySafe() {
-            return this == NONE || this == FAILED || this == STOPPED;
+            return this == NONE || this == FAILED || this == STOPPED || this == SIGNAL_OVERDUE;
+        }
+
+        /** Whether the saga continues by itself if the signal of its current step comes. */
+        boolean takesSignals() {
+            return this == NONE || this == SIGNAL_OVERDUE;
         }
 
         static Attention of(int code) {
@@ -99,6 +108,9 @@ final class SagaRow implements SagaStatus {
     /** True in the row with which this process has taken the saga from another one. It is not stored. */
     boolean isTakenOver;
 
+    /** Empty unless {@link WaitTable#addSlots} has read them. */
+    List<WaitSlot> slots = List.of();
+
     /** A time before the statement that wrote this row. The writer still owned the saga after that time. */
     Instant writtenAfter = Instant.now();
 
@@ -144,6 +156,22 @@ final class SagaRow implements SagaStatus {
         return notes.get(stepNo, note);
     }
 
+    Optional<WaitSlot> slot(int step) {
+        return slots.stream().filter(slot -> slot.step() == step).findFirst();
+    }
+
+    /** The slot of the current step, if the saga waits there for a time, a signal or a corrected value. */
+    Optional<WaitSlot> awaited() {
+        return slot(stepNo)
+                .filter(slot -> attention == Attention.SIGNAL_UNREADABLE
+                        || (isGoingForward() && slot.isOpen() && slot.isReached() && attention.takesSignals()));
+    }
+
+    /** Whether {@link WaitStep} decides what comes next. Otherwise an action or a compensation is called. */
+    boolean isAtWait() {
+        return current().waits() && !StepResults.has(this, stepNo);
+    }
+
     boolean isReported() {
         return note(Note.REPORTED) > 0;
     }
@@ -161,6 +189,15 @@ final class SagaRow implements SagaStatus {
         return !owner.isEmpty();
     }
 
+    boolean isGoingForward() {
+        return state.equals(SagaState.RUNNING);
+    }
+
+    /** Whether the saga can abort by anything else than the refusal or the timeout of this step. */
+    boolean canAbortBefore(int step) {
+        return isCancellable() || (stepNo < step && current().role() == StepList.Role.PIVOT);
+    }
+
     boolean isCompensating() {
         return state.equals(SagaState.COMPENSATING);
     }
@@ -172,7 +209,7 @@ final class SagaRow implements SagaStatus {
 
     /** Whether no step has begun that cannot be undone. */
     boolean isCancellable() {
-        if (!state.equals(SagaState.RUNNING)) {
+        if (!isGoingForward()) {
             return false;
         }
         boolean afterReversible = stepNo == 0 || start.steps().get(stepNo - 1).role() == StepList.Role.STEP;

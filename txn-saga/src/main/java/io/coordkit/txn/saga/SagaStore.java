@@ -5,13 +5,16 @@ import io.coordkit.internal.Backoff;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.StatementTimeouts;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,6 +27,7 @@ record SagaStore(
         Dialect dialect,
         SagaTable sagas,
         SagaQueues queues,
+        WaitTable waits,
         ProcessTable processes,
         ServiceClaims.Part claims,
         QualifiedTable table) {
@@ -40,12 +44,18 @@ record SagaStore(
             TableCatalog.requireEmptyTexts(sql);
             TableState found = tables.open(sql, SagaTable.NAME, SqlSagas.class);
             QualifiedTable sagas = found.table();
+            SagaTable rows = new SagaTable(sql, sagas);
             return new SagaStore(
                     client,
                     client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE),
                     sql.dialect(),
-                    new SagaTable(sql, sagas),
+                    rows,
                     new SagaQueues(sql.dialect(), sagas),
+                    new WaitTable(
+                            sql.dialect(),
+                            tables.beside(sagas).open(sql, WaitTable.NAME, SqlSagas.class),
+                            sagas,
+                            rows.skipLocked),
                     new ProcessTable(sql.dialect(), tables.ensure(sql, ProcessTable.NAME, SqlSagas.class)),
                     new ServiceClaims.Part(
                             "saga",
@@ -66,6 +76,44 @@ record SagaStore(
         return call(sql -> sagas.find(sql, id));
     }
 
+    Optional<SagaRow> findWithSlots(String id) {
+        return call(sql -> waits.addSlots(sql, sagas.select(sql, true, " WHERE id = ?", id), true)).stream()
+                .findFirst();
+    }
+
+    /** Inserts a saga with its slots. Returns the saga that has its id, which may be another one. */
+    SagaRow insert(SagaRow row) {
+        return call(sql -> row.start.steps().waits().isEmpty()
+                ? sagas.insert(sql, row)
+                : sql.inTransaction(() -> insertInTransaction(sql, row)));
+    }
+
+    SagaRow insertInTransaction(Statements sql, SagaRow row) throws SQLException {
+        SagaRow stored = sagas.insertInTransaction(sql, row);
+        if (stored.start.run().equals(row.start.run())) {
+            waits.insert(sql, row.start);
+        }
+        return stored;
+    }
+
+    /** Stores a change, unless the saga or one of the change's slots has changed, or a sender has locked such a slot. */
+    boolean write(SqlSession sql, SagaChange change) throws SQLException {
+        if (change.slots.isEmpty()) {
+            return sagas.write(sql, change);
+        }
+        return sql.inTransaction(() -> {
+            // The saga comes first, so that this transaction never waits while it holds a slot.
+            boolean isStored = sagas.write(sql, change);
+            for (SagaChange.SlotChange slot : change.slots) {
+                isStored = isStored && waits.write(sql, change.before, slot.before(), slot.after());
+            }
+            if (!isStored) {
+                sql.rollback();
+            }
+            return isStored;
+        });
+    }
+
     /**
      * Changes a saga whichever process owns it. If the saga changes meanwhile, the decision is made again.
      *
@@ -75,15 +123,15 @@ record SagaStore(
     Optional<SagaChange> change(String id, Function<SagaRow, Optional<SagaChange>> decide) {
         long began = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
-            Optional<SagaChange> change = find(id).flatMap(decide);
-            if (change.isEmpty() || call(sql -> sagas.isFree(sql, id) && sagas.write(sql, change.get()))) {
+            Optional<SagaChange> change = findWithSlots(id).flatMap(decide);
+            if (change.isEmpty() || call(sql -> sagas.isFree(sql, id) && write(sql, change.get()))) {
                 return change;
             }
             if (System.nanoTime() - began > LONGEST_CHANGE.toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 throw new BackendUnreachableException(
                         "Saga '" + id + "' was not changed, because an open transaction keeps its row locked. A local"
-                                + " step may be running, or its process may be paused. Try again later",
+                                + " step may be running, a signal may be on its way, or a process may be paused. Try again later",
                         null);
             }
             WHILE_LOCKED.pause(attempt);

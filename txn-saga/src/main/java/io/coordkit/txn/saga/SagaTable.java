@@ -32,7 +32,7 @@ final class SagaTable {
 
     private final QualifiedTable table;
     private final String now;
-    private final String skipLocked;
+    final String skipLocked;
     private final String insertUpToDeadline;
 
     SagaTable(Statements sql, QualifiedTable table) {

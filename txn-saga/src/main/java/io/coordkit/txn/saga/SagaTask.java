@@ -158,7 +158,7 @@ final class SagaTask {
 
     private Optional<SagaChange> attempt(SagaRow row) {
         StepAttempt<?> attempt = new StepAttempt<>(engine, plan.saga(), row);
-        if (row.current().kind() != StepList.Kind.LOCAL) {
+        if (row.current().kind() != StepList.Kind.LOCAL || row.isAtWait()) {
             return attempt.run();
         }
         BooleanSupplier isWanted = () -> engine.isRunning() && !row.isOverdue();

@@ -7,7 +7,10 @@ import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.internal.SagaNames;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.SettledResults;
+import io.coordkit.txn.internal.StoredValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,22 +23,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operations for operators. They change only the database, where the processes find them. Thread-safe. */
-final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source {
+final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, StoredValues {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
     private static final Pattern NEXT = Pattern.compile("([0-9]{1,18})-([!-~]{1,64})");
     private static final String TOOK_EFFECT = "took-effect";
     private static final String NO_EFFECT = "no-effect";
 
     private final SagaStore store;
+    private final Map<String, SagaPlan<?>> plans;
     private final Consumer<SagaChange> afterChange;
     private final Runnable atClose;
 
-    SqlSagaAdmin(SagaStore store, Consumer<SagaChange> afterChange, Runnable atClose) {
+    /** @param plans the definitions that this process has registered, by their key */
+    SqlSagaAdmin(SagaStore store, Map<String, SagaPlan<?>> plans, Consumer<SagaChange> afterChange, Runnable atClose) {
         this.store = store;
+        this.plans = plans;
         this.afterChange = afterChange;
         this.atClose = atClose;
     }
@@ -87,7 +94,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source {
             arguments.addAll(List.of(started, started, after.group(2)));
         }
         which.append(" ORDER BY started_ms, id LIMIT ").append(query.limit() + 1);
-        List<SagaRow> rows = store.call(sql -> store.sagas().select(sql, false, which.toString(), arguments));
+        List<SagaRow> rows = withoutData(which.toString(), arguments);
         List<SagaDetails> page = rows.stream()
                 .limit(query.limit())
                 .<SagaDetails>map(RowDetails::new)
@@ -101,10 +108,28 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source {
 
     @Override
     public Optional<SagaDetails> show(String id) {
-        SagaNames.id(id);
-        return store.call(sql -> store.sagas().select(sql, false, " WHERE id = ?", id)).stream()
-                .findFirst()
-                .map(RowDetails::new);
+        return withoutData(id).map(RowDetails::new);
+    }
+
+    private Optional<SagaRow> withoutData(String id) {
+        return withoutData(" WHERE id = ?", List.of(SagaNames.id(id))).stream().findFirst();
+    }
+
+    private List<SagaRow> withoutData(String which, List<Object> arguments) {
+        return store.call(
+                sql -> store.waits().addSlots(sql, store.sagas().select(sql, false, which, arguments), false));
+    }
+
+    @Override
+    public Optional<Expected> expectedResult(String id) {
+        return withoutData(id)
+                .flatMap(row -> new StoredVersion(row, plans).settledResults())
+                .map(SettledResults::expected);
+    }
+
+    @Override
+    public List<Value> values(String id) {
+        return store.findWithSlots(SagaNames.id(id)).map(StepResults::values).orElse(List.of());
     }
 
     @Override
@@ -140,13 +165,40 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source {
     @Override
     public boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
         String action = tookEffect ? TOOK_EFFECT : NO_EFFECT;
-        return change(action, id, revision, who, why, row -> new StuckCall(row).settle(tookEffect, null));
+        return change(action, id, revision, who, why, row -> settled(row, tookEffect, null));
     }
 
     @Override
     public boolean settle(String id, String revision, byte[] result, String who, String why) {
         Objects.requireNonNull(result, "result");
-        return change(TOOK_EFFECT, id, revision, who, why, row -> new StuckCall(row).settle(true, result));
+        return change(TOOK_EFFECT, id, revision, who, why, row -> settled(row, true, result));
+    }
+
+    private SagaChange settled(SagaRow row, boolean tookEffect, byte @Nullable [] result) {
+        SagaChange change = new StuckCall(row).settle(tookEffect, result);
+        if (tookEffect) {
+            new StoredVersion(row, plans).settledResults().ifPresent(check -> check.require(result));
+        }
+        return change;
+    }
+
+    @Override
+    public boolean signal(String id, String revision, byte[] value, String who, String why) {
+        Payload typed = Payload.of(SentSignal.requireSize(value));
+        return change("signal", id, revision, who, why, row -> {
+            WaitSlot slot = row.awaited()
+                    .filter(any -> row.current().isSignal())
+                    .orElseThrow(() -> new IllegalStateException(row + " waits for no signal"));
+            Optional<String> refusal = new StoredVersion(row, plans)
+                    .codecOf(row.stepNo)
+                    .flatMap(codec -> WaitStep.strictRefusal(codec, typed.toByteArray()));
+            if (refusal.isPresent()) {
+                throw new IllegalArgumentException(refusal.get());
+            }
+            return new SagaChange(row)
+                    .slot(slot, slot.with(WaitSlot.State.FILLED_BY_HAND, typed))
+                    .resume();
+        });
     }
 
     @Override
@@ -162,7 +214,11 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source {
 
     @Override
     public boolean abandon(String id, String revision, String who, String why) {
-        return change("abandon", id, revision, who, why, row -> new SagaChange(row).finish(SagaState.ABANDONED));
+        return change("abandon", id, revision, who, why, row -> {
+            SagaChange change = new SagaChange(row);
+            row.slots.forEach(change::close);
+            return change.finish(SagaState.ABANDONED);
+        });
     }
 
     private boolean change(

@@ -21,9 +21,8 @@ import javax.sql.DataSource;
 
 /**
  * Runs {@link Sagas} on PostgreSQL, MySQL, MariaDB or H2. The tables {@code coordkit_saga},
- * {@code coordkit_saga_claim} and
- * {@code coordkit_saga_process} are created if they do not exist. Processes that share a backlog choose at random among
- * its oldest sagas.
+ * {@code coordkit_saga_claim}, {@code coordkit_saga_process} and {@code coordkit_saga_wait} are created if they do not
+ * exist. Processes that share a backlog choose at random among its oldest sagas.
  *
  * <pre>{@code
  * Sagas sagas = SqlSagas.builder(dataSource).participant("payments", endpoint).open().register(CHECKOUT);
@@ -195,6 +194,7 @@ public final class SqlSagas {
         SagaAdmin openAdmin(Runnable atClose) {
             return new SqlSagaAdmin(
                     SagaStore.open(source, schema, PartContext.alone(), false),
+                    Map.of(),
                     new SagaReports(observer)::changed,
                     atClose);
         }

@@ -8,7 +8,9 @@ import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaRun;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.Sagas;
+import io.coordkit.saga.SignalOutcome;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
@@ -25,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Registers definitions and starts sagas. Thread-safe. */
+/** Registers definitions, starts sagas and sends signals. Thread-safe. */
 final class StandardSagas implements Sagas, WorkGate.Owner {
     private final SagaEngine engine;
     private final ServiceClaims claims;
@@ -77,7 +79,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         SagaRow row = newRow(plan, definition, id, input);
         StepPool pool = plan.pools().get(0);
         if (!pool.tryEnter(false)) {
-            SagaRun waiting = handle(row, input, insert(row), null);
+            SagaRun waiting = handle(row, input, engine.store.insert(row), null);
             pool.callWhenFree();
             return waiting;
         }
@@ -87,7 +89,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         row.calledMs = row.canBeginEarly() ? 0 : SagaRow.NEVER;
         SagaRun run = null;
         try {
-            run = handle(row, input, insert(row), task);
+            run = handle(row, input, engine.store.insert(row), task);
             return run;
         } finally {
             if (run != null && run.isNew()) {
@@ -96,10 +98,6 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
                 task.end();
             }
         }
-    }
-
-    private SagaRow insert(SagaRow row) {
-        return engine.store.call(sql -> engine.store.sagas().insert(sql, row));
     }
 
     @Override
@@ -112,12 +110,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public <I> SagaRun startInTransaction(Saga<I> definition, String id, I input) {
         try {
-            Connection current = transactions
-                    .current()
-                    .orElseThrow(() -> new IllegalStateException("Saga '" + LogText.brief(id) + "' cannot start,"
-                            + " because this thread has no transaction on the data source of the sagas."
-                            + " Begin one, or call start(connection, ...). With JTA, give Coordkit"
-                            + " Jta.dataSource(pool, transactionManager)"));
+            Connection current = currentTransaction("Saga '" + LogText.brief(id) + "' cannot start", "start");
             SagaRun run = startIn(current, definition, id, input);
             transactions.afterCommit(current, engine.dispatcher::wake);
             return run;
@@ -129,12 +122,19 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         }
     }
 
+    private Connection currentTransaction(String refusal, String method) {
+        return transactions
+                .current()
+                .orElseThrow(() -> new IllegalStateException(refusal
+                        + ", because this thread has no transaction on the data source of the sagas. Begin one, or call "
+                        + method
+                        + "(connection, ...). With JTA, give Coordkit Jta.dataSource(pool, transactionManager)"));
+    }
+
     private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
         SagaRow row = newRow(planOf(definition), definition, id, input);
         SagaRow stored = transactions.store(
-                transaction,
-                "The start of saga '" + id + "'",
-                sql -> engine.store.sagas().insertInTransaction(sql, row));
+                transaction, "The start of saga '" + id + "'", sql -> engine.store.insertInTransaction(sql, row));
         return handle(row, input, stored, null);
     }
 
@@ -171,6 +171,45 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
 
     private SagaRun handle(SagaRow stored) {
         return new RunHandle(engine, stored.id(), stored.start.run(), false, null);
+    }
+
+    @Override
+    public <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value) {
+        SentSignal sent = new SentSignal(engine, id, signal, value);
+        SignalOutcome outcome = engine.store.call(sent::store);
+        if (outcome.equals(SignalOutcome.ACCEPTED)) {
+            sent.wakeSaga();
+        }
+        return outcome;
+    }
+
+    @Override
+    public <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value)
+            throws SQLException {
+        SignalOutcome outcome = signalIn(transaction, new SentSignal(engine, id, signal, value));
+        if (outcome.equals(SignalOutcome.ACCEPTED)) {
+            engine.dispatcher.expectSignal();
+        }
+        return outcome;
+    }
+
+    @Override
+    public <V> SignalOutcome signalInTransaction(String id, SagaSignal<V> signal, V value) {
+        SentSignal sent = new SentSignal(engine, id, signal, value);
+        try {
+            return signalIn(currentTransaction(sent + " cannot be sent", "signal"), sent);
+        } catch (SQLException e) {
+            throw new TxnException(
+                    sent + " could not be stored: " + SqlFailureKind.reason(e) + ". Roll the transaction back", e);
+        }
+    }
+
+    private SignalOutcome signalIn(Connection transaction, SentSignal sent) throws SQLException {
+        SignalOutcome outcome = transactions.store(transaction, sent.toString(), sent::store);
+        if (outcome.equals(SignalOutcome.ACCEPTED)) {
+            transactions.afterCommit(transaction, sent::wakeSaga);
+        }
+        return outcome;
     }
 
     @Override

@@ -14,10 +14,11 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.SettledResults;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,16 +73,14 @@ final class StepAttempt<I> {
 
     private Optional<SagaChange> attempt() {
         SagaStep<? super I, ?> step = saga.steps().get(row.stepNo);
+        if (row.isAtWait()) {
+            return look(step);
+        }
         if (row.isReported()) {
             return engine.store(checkReported(step));
         }
         if (step.code() instanceof StepCode.Outside<?, ?> outside && isForgotten(outside.guarantee())) {
-            return engine.store(new SagaChange(row)
-                    .stop(
-                            SagaRow.Attention.KEY_FORGOTTEN,
-                            "The outcome of a call is unknown, and the service may have forgotten its key. A repeat"
-                                    + " could take effect twice. Check the service first, for key "
-                                    + new StuckCall(row).key()));
+            return engine.store(new StuckCall(row).keyForgotten());
         }
         long began = System.nanoTime();
         try {
@@ -100,22 +99,34 @@ final class StepAttempt<I> {
         }
     }
 
+    /** Reads the slot of a step that waits. That is no call, so it counts no attempt. */
+    private <J> Optional<SagaChange> look(SagaStep<J, ?> step) {
+        Optional<WaitSlot> slot = engine.store.call(sql -> engine.store.waits().find(sql, row, row.stepNo, false));
+        if (slot.isEmpty()) {
+            return engine.store(new SagaChange(row)
+                    .stop(SagaRow.Attention.FAILED, "The step's row in " + WaitTable.NAME + " is missing. Restore it"));
+        }
+        WaitStep wait = new WaitStep(row, step, slot.get());
+        SagaChange change;
+        try { // the decision runs the application's function for the time, and its codec
+            change = wait.decide(
+                    wait.needsTime() && step.code() instanceof StepCode.SleepUntil<J, ?> sleep
+                            ? WaitStep.millis(inHook(() -> sleep.time().apply(new StepScope(stored), input())))
+                            : 0);
+        } catch (Exception | Error e) { // as for a call
+            Thread.interrupted();
+            return engine.store(afterThrow(step, e));
+        }
+        SharedPool.answered();
+        return wait.store(engine, change);
+    }
+
     /** Later steps and the compensation rely on the result that an operator has given. */
     private SagaChange checkReported(SagaStep<?, ?> step) {
-        try {
-            if (step.result().isPresent()) {
-                byte[] result = StepResults.bytes(row, step).orElseThrow(() -> new IOException("none was given"));
-                PayloadChecks.readNew(step.result().get(), result);
-            }
-            return new StuckCall(row).accepted();
-        } catch (IOException | RuntimeException e) {
-            return new SagaChange(row)
-                    .stop(
-                            SagaRow.Attention.NO_RESULT,
-                            "The action took effect, but the step needs a result that its codec can read. Settle it"
-                                    + " again, with the result. Cause: "
-                                    + LogText.brief(SecretMasking.hide(LogText.printable(e))));
-        }
+        return new SettledResults(step.result())
+                .refusal(StepResults.bytes(row, step).orElse(null))
+                .map(refusal -> new SagaChange(row).stop(SagaRow.Attention.NO_RESULT, refusal))
+                .orElseGet(new StuckCall(row)::accepted);
     }
 
     private boolean isForgotten(KeyGuarantee guarantee) {
@@ -126,6 +137,12 @@ final class StepAttempt<I> {
         if (step.code() instanceof StepCode.Local<J, R> local) {
             return Optional.of(inHook(() -> engine.localSteps.run(
                     row, connection -> local(step, local, new StepScope.InTransaction(stored, connection)))));
+        }
+        if (step.code() instanceof StepCode.Signal<J, R> signal) {
+            return Optional.of(inHook(() -> engine.localSteps.run(row, connection -> {
+                compensate(step, signal.undo(), new StepScope.InTransaction(stored, connection));
+                return new SagaChange(row).undone();
+            })));
         }
         return engine.store(
                 step.code() instanceof StepCode.Outside<J, R> outside
@@ -249,7 +266,7 @@ final class StepAttempt<I> {
             return new SagaChange(row).release(Duration.ZERO);
         }
         Throwable shown = SecretMasking.hide(LogText.printable(failure));
-        String error = LogText.brief(shown);
+        String error = LogText.brief(FailureText.of(failure));
         Optional<SagaChange> unusual = Optional.ofNullable(remoteCall).flatMap(call -> call.unusual(failure, error));
         if (unusual.isPresent()) {
             return unusual.get();
@@ -259,7 +276,7 @@ final class StepAttempt<I> {
             change.count(StepNotes.Note.TIMEOUTS);
         }
         if (row.attempts == 0) {
-            log.warn("{}: the call has failed", row, shown);
+            log.warn("{}: the call has failed: {}", row, error, shown);
         }
         // A forbidden statement, such as a commit, would fail each time.
         boolean isHopeless = row.current().kind() == StepList.Kind.LOCAL

@@ -5,6 +5,8 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,11 +17,20 @@ import java.util.stream.Stream;
  */
 record StepList(List<Entry> entries) {
 
-    /** Where a step runs. The first letter is stored. */
+    /** Where a step runs. The first letter is stored, unless the step waits. Such a step is local. */
     enum Kind {
         LOCAL,
         REMOTE,
         OUTSIDE
+    }
+
+    /** What a step waits for. The first letter is stored. The first four releases cannot read a saga that has one. */
+    enum Waiting {
+        NONE,
+        SIGNAL,
+        /** A signal without a compensation. */
+        BARE_SIGNAL,
+        TIME
     }
 
     /** The method of {@link Saga} that has added a step. The first letter is stored. */
@@ -30,9 +41,18 @@ record StepList(List<Entry> entries) {
     }
 
     /** @param participant empty unless the step is remote */
-    record Entry(String name, Kind kind, Role role, String participant) {
+    record Entry(String name, Kind kind, Waiting waiting, Role role, String participant) {
+        boolean waits() {
+            return waiting != Waiting.NONE;
+        }
+
+        boolean isSignal() {
+            return waiting == Waiting.SIGNAL || waiting == Waiting.BARE_SIGNAL;
+        }
+
         private String text(String notes) {
-            return name + ":" + kind.name().charAt(0) + role.name().charAt(0) + notes + ":" + participant;
+            char letter = (waits() ? waiting.name() : kind.name()).charAt(0);
+            return name + ":" + letter + role.name().charAt(0) + notes + ":" + participant;
         }
     }
 
@@ -43,32 +63,48 @@ record StepList(List<Entry> entries) {
             Role role = beyond < 0 ? Role.STEP : beyond == 0 && saga.hasPivot() ? Role.PIVOT : Role.THEN;
             if (step.code() instanceof StepCode.Remote<?, ?, ?> remote) {
                 entries.add(new Entry(
-                        step.name(), Kind.REMOTE, role, remote.participant().name()));
+                        step.name(),
+                        Kind.REMOTE,
+                        Waiting.NONE,
+                        role,
+                        remote.participant().name()));
             } else {
-                Kind kind = step.code() instanceof StepCode.Local ? Kind.LOCAL : Kind.OUTSIDE;
-                entries.add(new Entry(step.name(), kind, role, ""));
+                Kind kind = step.code() instanceof StepCode.Outside ? Kind.OUTSIDE : Kind.LOCAL;
+                entries.add(new Entry(step.name(), kind, waiting(step.code()), role, ""));
             }
         }
         return new StepList(List.copyOf(entries));
     }
 
-    /** Reads what {@link #text} has written. */
-    static StepList parse(String text) {
-        return new StepList(Stream.of(text.split(" ", -1))
-                .map(entry -> entry.split(":", 3))
-                .map(parts -> new Entry(
-                        parts[0],
-                        byLetter(Kind.values(), parts[1].charAt(0)),
-                        byLetter(Role.values(), parts[1].charAt(1)),
-                        parts[2]))
-                .toList());
+    private static Waiting waiting(StepCode<?, ?> code) {
+        if (code instanceof StepCode.Signal) {
+            return code.hasCompensation() ? Waiting.SIGNAL : Waiting.BARE_SIGNAL;
+        }
+        return code instanceof StepCode.Sleep || code instanceof StepCode.SleepUntil ? Waiting.TIME : Waiting.NONE;
     }
 
-    private static <E extends Enum<E>> E byLetter(E[] values, char letter) {
+    /** Reads what {@link #text} has written. */
+    static StepList parse(String text) {
+        return new StepList(Stream.of(text.split(" ", -1)).map(StepList::entry).toList());
+    }
+
+    private static Entry entry(String text) {
+        String[] parts = text.split(":", 3);
+        Optional<Kind> kind = byLetter(Kind.values(), parts[1].charAt(0));
+        return new Entry(
+                parts[0],
+                kind.orElse(Kind.LOCAL),
+                kind.isPresent()
+                        ? Waiting.NONE
+                        : byLetter(Waiting.values(), parts[1].charAt(0)).orElseThrow(),
+                byLetter(Role.values(), parts[1].charAt(1)).orElseThrow(),
+                parts[2]);
+    }
+
+    private static <E extends Enum<E>> Optional<E> byLetter(E[] values, char letter) {
         return Stream.of(values)
                 .filter(value -> value.name().charAt(0) == letter)
-                .findFirst()
-                .orElseThrow();
+                .findFirst();
     }
 
     /** Returns a text such as {@code reserve:LS: charge:RP:payments}. */
@@ -89,6 +125,21 @@ record StepList(List<Entry> entries) {
     /** Returns the index of the step with this name; -1 if there is none. */
     int indexOf(String name) {
         return entries.stream().map(Entry::name).toList().indexOf(name);
+    }
+
+    /** The indexes of the steps that wait. */
+    List<Integer> waits() {
+        return IntStream.range(0, size())
+                .filter(index -> get(index).waits())
+                .boxed()
+                .toList();
+    }
+
+    /** Returns the last signal step with a compensation in this range of indexes, whose end is excluded. */
+    OptionalInt lastSignal(int from, int to) {
+        return IntStream.range(from, to)
+                .filter(index -> get(index).waiting() == Waiting.SIGNAL)
+                .max();
     }
 
     /** The participants of the remote steps. */

@@ -5,10 +5,13 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.StoredValues.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,11 @@ final class StepResults {
             throw new IllegalArgumentException("The result has " + result.length + " bytes. One result may take 1 MiB,"
                     + " and all results of a saga 4 MiB. Store the data elsewhere, and return its key");
         }
+        return withSignal(results, step, result);
+    }
+
+    /** Has no limit, because the sender's limit is small, and an accepted signal must not be lost. */
+    static byte[] withSignal(byte[] results, int step, byte[] result) {
         return ByteBuffer.allocate(results.length + HEADER + result.length)
                 .put(results)
                 .put((byte) step)
@@ -52,7 +60,29 @@ final class StepResults {
 
     /** Returns the stored bytes of the step with this name; empty if the row has none. */
     static Optional<byte[]> bytes(SagaRow row, SagaStep<?, ?> step) {
-        int wanted = row.start.steps().indexOf(step.name());
+        return bytes(row, row.start.steps().indexOf(step.name()));
+    }
+
+    static boolean has(SagaRow row, int step) {
+        return bytes(row, step).isPresent();
+    }
+
+    /** Returns the input, and the results and signals in the order of their steps. */
+    static List<Value> values(SagaRow row) {
+        List<Value> values = new ArrayList<>(List.of(new Value("input", Payload.of(row.input))));
+        for (int step = 0; step < row.start.steps().size(); step++) {
+            String name = row.start.steps().get(step).name();
+            Optional<WaitSlot> signal = row.slot(step).filter(WaitSlot::isFilled);
+            if (signal.isPresent()) {
+                values.add(new Value("signal " + name, signal.get().value()));
+            } else {
+                bytes(row, step).ifPresent(result -> values.add(new Value("result of " + name, Payload.of(result))));
+            }
+        }
+        return List.copyOf(values);
+    }
+
+    private static Optional<byte[]> bytes(SagaRow row, int wanted) {
         ByteBuffer results = ByteBuffer.wrap(row.results);
         while (results.hasRemaining()) {
             int index = results.get();

@@ -23,9 +23,10 @@ class StepScope implements SagaContext {
     public <R> R result(SagaStep<?, R> earlier) {
         return stored.result(earlier)
                 .filter(result -> row.start.steps().indexOf(earlier.name()) < row.stepNo)
-                .orElseThrow(() ->
-                        new IllegalArgumentException("Step '" + row.current().name() + "' asks for the result of '"
-                                + earlier.name() + "', which is no earlier step with a result"));
+                .orElseThrow(() -> new IllegalArgumentException("Step '"
+                        + row.current().name() + "' asks for the result of '"
+                        + earlier.name() + "', which is no earlier step with a result"
+                        + (row.stepNo > row.done ? ". Its signal may have come before that step was done" : "")));
     }
 
     /** The scope of a local step. */

@@ -5,6 +5,7 @@ import io.coordkit.saga.internal.StepCode;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.SettledResults;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
@@ -28,6 +29,32 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
         return StepResults.read(row, step);
     }
 
+    /** Returns the check for a result of the current call; empty if that needs a definition which is not registered. */
+    Optional<SettledResults> settledResults() {
+        if (!new StuckCall(row).isAction()) {
+            return Optional.of(SettledResults.NONE);
+        }
+        return Optional.ofNullable(plans.get(row.start.plan()))
+                .map(own ->
+                        new SettledResults(own.saga().steps().get(row.stepNo).result()));
+    }
+
+    /** Returns the codec of a step's result; empty if it has none, or if the saga's version is not registered. */
+    Optional<Codec<?>> codecOf(int step) {
+        return Optional.ofNullable(plans.get(row.start.plan()))
+                .flatMap(own -> own.saga().steps().get(step).result());
+    }
+
+    /** Whether a codec reads equal values. An operator may have typed one with other spaces, or in another order. */
+    static boolean isSameValue(Codec<?> codec, byte[] stored, byte[] other) {
+        return Arrays.equals(stored, other) || holds(() -> isSame(codec, stored, codec.read(other.clone())));
+    }
+
+    /** False if the codec would add, drop or change a part of these bytes. */
+    static boolean isFormatOf(Codec<?> codec, byte[] stored) {
+        return holds(() -> writesBack(codec, stored));
+    }
+
     private <R> boolean mayRead(SagaStep<?, R> step, byte[] bytes) {
         Codec<R> given = step.result().orElseThrow();
         SagaPlan<?> own = plans.get(row.start.plan());
@@ -48,12 +75,17 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
                 && (step.code() instanceof StepCode.Remote || holds(() -> mayHaveWritten(given, bytes)));
     }
 
-    /** A codec that writes other bytes each time, for example to encrypt them, may have written any bytes. */
-    private static <R> boolean mayHaveWritten(Codec<R> codec, byte[] bytes) throws IOException {
-        R value = PayloadChecks.readNew(codec, bytes.clone());
+    private static boolean mayHaveWritten(Codec<?> codec, byte[] bytes) throws IOException {
         if (codec instanceof ExactReader<?> exact) {
+            var unused = exact.readExactly(bytes.clone());
             return exact.hasAllProperties(bytes);
         }
+        return writesBack(codec, bytes);
+    }
+
+    /** A codec that writes other bytes each time, for example to encrypt them, may have written any bytes. */
+    private static <R> boolean writesBack(Codec<R> codec, byte[] bytes) throws IOException {
+        R value = PayloadChecks.readNew(codec, bytes.clone());
         byte[] again = codec.write(value);
         return Arrays.equals(again, bytes) || !Arrays.equals(again, codec.write(value));
     }

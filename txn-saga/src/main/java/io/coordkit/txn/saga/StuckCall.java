@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.saga.SagaDetails;
+import io.coordkit.saga.internal.GuardedCall;
 import io.coordkit.txn.saga.SagaRow.Attention;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.util.Optional;
@@ -12,11 +13,20 @@ import org.jspecify.annotations.Nullable;
  * <p>If a saga has aborted while the outcome of a local or an outside action was unknown, that action is the call to
  * settle. For a remote step it is the compensation, because the participant's guard knows what to undo.
  */
-record StuckCall(SagaRow row) implements SagaDetails.Call {
+record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
 
     @Override
     public boolean isCompensation() {
-        return !isLate() && row.isCompensating() && !row.isReported() && (row.stepNo < row.done || isRemote());
+        return !isLate()
+                && row.isCompensating()
+                && !row.isReported()
+                && !isUnreadable()
+                && (row.stepNo < row.done || isRemote() || row.current().waits());
+    }
+
+    /** Whether the call is the action of the current step. Only that call can have a result. */
+    boolean isAction() {
+        return !row.state.isFinished() && !isLate() && !isCompensation();
     }
 
     @Override
@@ -29,11 +39,24 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
         return objection(tookEffect).isEmpty();
     }
 
+    @Override
+    public boolean isRefusedByGuard() {
+        return row.attention == Attention.GUARD_IN_DOUBT && isCompensation() && row.note(Note.UNGUARDED) == 0;
+    }
+
     private Optional<String> objection(boolean tookEffect) {
         if (isLate()) {
             return Optional.of("A call has succeeded late. Undo it, unless it is the only effect and you have reported"
                             + " that effect. Then settle it as having no effect")
                     .filter(text -> tookEffect);
+        }
+        if (isUnreadable()) {
+            return Optional.of("Send the signal again with a correct value. Only if it stands for nothing,"
+                            + " settle it as having no effect")
+                    .filter(text -> tookEffect);
+        }
+        if (hasNoCall()) {
+            return Optional.of("The step only waits, so it has no call to settle");
         }
         if (tookEffect || !isRemote() || row.isReported()) {
             return Optional.empty();
@@ -52,11 +75,22 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
         if (!row.attention.isRetrySafe()) {
             return change;
         }
+        if (hasNoCall()) {
+            throw new IllegalStateException(row + " only waits, so it has no call that could be stopped");
+        }
         return row.isPartlyDone()
                 ? partlyDone()
                 : change.stop(
                         Attention.STOPPED,
                         row.lastError.isEmpty() ? "An operator has stopped the call" : row.lastError);
+    }
+
+    SagaChange keyForgotten() {
+        return new SagaChange(row)
+                .stop(
+                        Attention.KEY_FORGOTTEN,
+                        "The outcome of a call is unknown, and the service may have forgotten its key. A repeat could"
+                                + " take effect twice. Check the service first, for key " + key());
     }
 
     SagaChange partlyDone() {
@@ -73,8 +107,18 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
         return switch (row.attention) {
             case KEY_FORGOTTEN, IN_DOUBT -> settle(false, null);
             case LATE_SUCCESS -> throw new IllegalStateException(row + " has a late call, which you must settle first");
+            case SIGNAL_OVERDUE -> reopen().resume();
             default -> (isAbortedBeforeItsCall() ? new SagaChange(row).undone() : new SagaChange(row)).resume();
         };
+    }
+
+    /** Lets the step wait for its signal again, with a new timeout. A readable signal that has just come stays. */
+    private SagaChange reopen() {
+        SagaChange change = new SagaChange(row);
+        row.awaited()
+                .ifPresent(slot -> change.slot(
+                        slot, slot.with(WaitSlot.State.OPEN, WaitSlot.NO_VALUE).until(SagaRow.NEVER)));
+        return change;
     }
 
     /** Only a stop keeps a saga at such a step. An outside action must not begin just to be undone. */
@@ -87,7 +131,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
     }
 
     SagaChange settle(boolean tookEffect, byte @Nullable [] result) {
-        if (!row.needsAttention()) {
+        if (!row.needsAttention() && !hasNoCall()) {
             throw new IllegalStateException(row + " may repeat its call. Stop it first, and then check the call");
         }
         Optional<String> objection = objection(tookEffect);
@@ -96,6 +140,9 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
         }
         if (isLate()) {
             return LateSuccess.settled(row);
+        }
+        if (isUnreadable()) {
+            return reopen().resume();
         }
         SagaChange change = new SagaChange(row).count(Note.SETTLED).note(Note.REPORTED, 0);
         change.after.isInDoubt = false;
@@ -142,6 +189,17 @@ record StuckCall(SagaRow row) implements SagaDetails.Call {
 
     private boolean isLate() {
         return row.attention == Attention.LATE_SUCCESS;
+    }
+
+    private boolean isUnreadable() {
+        return row.attention == Attention.SIGNAL_UNREADABLE;
+    }
+
+    /** The only call of a step that waits is the compensation of an accepted signal. */
+    private boolean hasNoCall() {
+        return row.current().waits()
+                && !(row.isCompensating()
+                        && row.slot(row.stepNo).filter(WaitSlot::isFilled).isPresent());
     }
 
     private boolean isRemote() {

@@ -4,8 +4,10 @@ import io.coordkit.config.Settings;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaContext;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
+import io.coordkit.saga.SignalOutcome;
 import io.coordkit.saga.internal.StepCode;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
@@ -72,6 +74,14 @@ final class BrokenSagas {
             case G3_KEEPS_RESULTS_ONLY_IN_MEMORY -> sql.replace("results = ?", "results = COALESCE(results, ?)");
             case G7_LETS_A_CANCELLED_STEP_COMMIT, G15_WRITES_WITH_AN_OLD_EPOCH ->
                 sql.replace("AND epoch = ?", "AND epoch >= ?");
+            case G22_CLOSES_A_SLOT_THAT_A_SENDER_FILLS ->
+                sql.startsWith("SELECT state FROM") ? sql.replace(" FOR UPDATE SKIP LOCKED", "") : sql;
+            case G23_FORGETS_AN_EARLY_SIGNAL ->
+                sql.replace(
+                        "state, until_ms,",
+                        "CASE WHEN state = 1 AND until_ms IS NULL AND saga_id IN (SELECT id FROM coordkit_saga WHERE"
+                                + " state = 2) THEN 2 ELSE state END AS state, until_ms,");
+            case G24_KEEPS_THE_OLD_TIMEOUT_AT_A_RETRY -> sql.replace("until_ms = NULL", "until_ms = until_ms");
             default -> sql;
         };
     }
@@ -104,7 +114,7 @@ final class BrokenSagas {
             if (method.equals("start") && fault == SagaFault.G1_ACCEPTS_ANOTHER_INPUT) {
                 arguments[2] = "any";
             }
-            Object result = call.call();
+            Object result = method.equals("signal") ? signal(sagas, arguments, call) : call.call();
             if (fault == SagaFault.G2_COMMITS_THE_CALLERS_TRANSACTION
                     && arguments.length > 0
                     && arguments[0] instanceof Connection connection) {
@@ -114,6 +124,23 @@ final class BrokenSagas {
                     ? around(same)
                     : result instanceof SagaAdmin admin ? around(admin) : result;
         });
+    }
+
+    private @Nullable Object signal(Sagas sagas, Object[] arguments, Callable<@Nullable Object> call) throws Exception {
+        int last = arguments.length - 1;
+        if (fault == SagaFault.G26_CUTS_A_LARGE_VALUE && arguments[last] instanceof String text) {
+            arguments[last] = text.substring(0, Math.min(text.length(), SagaSignal.MAX_BYTES));
+        }
+        Object outcome = call.call();
+        if (fault == SagaFault.G20_COMMITS_THE_SENDERS_TRANSACTION && arguments[0] instanceof Connection connection) {
+            connection.commit();
+        }
+        if (fault == SagaFault.G20_ROLLS_A_RUNNING_STEP_BACK && arguments[0] instanceof String id) {
+            sagas.admin().retry(id, sagas.admin().show(id).orElseThrow().revision(), "fault", "wakes the saga");
+        }
+        return fault == SagaFault.G21_TAKES_ANOTHER_VALUE_FOR_A_REPEAT && SignalOutcome.DIFFERENT.equals(outcome)
+                ? SignalOutcome.REPEATED
+                : outcome;
     }
 
     private SagaAdmin around(SagaAdmin admin) {
@@ -147,7 +174,7 @@ final class BrokenSagas {
             if (afterReversible < 0 || (fault == makesReversible && step.code().hasCompensation())) {
                 changed = changed.step(change(step));
             } else {
-                changed = isPivot ? changed.pivot(step) : changed.then(step);
+                changed = isPivot ? changed.pivot(changeWait(step)) : changed.then(changeWait(step));
             }
         }
         return fault == SagaFault.G9_IGNORES_THE_DEADLINE
@@ -157,7 +184,7 @@ final class BrokenSagas {
 
     private <I, R> SagaStep<I, ?> change(SagaStep<I, R> step) {
         if (!(step.code() instanceof StepCode.Outside<I, R> code)) {
-            return step;
+            return changeWait(step);
         }
         SagaStep.Compensation<SagaContext.Outside, I, R> undo = Objects.requireNonNull(code.undo());
         if (fault == SagaFault.G8_COMPENSATES_ONLY_WITH_A_RESULT) {
@@ -181,6 +208,20 @@ final class BrokenSagas {
                     (context, input) -> undoWithoutResult(undo, context, input));
         }
         return step;
+    }
+
+    private <I, R> SagaStep<I, ?> changeWait(SagaStep<I, R> step) {
+        if (fault == SagaFault.G24_ACCEPTS_A_SIGNAL_THAT_IT_CANNOT_UNDO
+                && step.code() instanceof StepCode.Signal<I, R> code
+                && !code.hasCompensation()) {
+            return SagaStep.signal(
+                    SagaSignal.named(step.name(), step.result().orElseThrow()),
+                    code.timeout(),
+                    (context, input, value) -> {});
+        }
+        return fault == SagaFault.G25_WAKES_TOO_EARLY && step.code() instanceof StepCode.Sleep<I, R> code
+                ? SagaStep.sleep(step.name(), code.duration().dividedBy(2).plusMillis(1))
+                : step;
     }
 
     @SuppressWarnings("NullAway") // The step has no result.

@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,28 @@ abstract class EngineCases {
                 .as("writes of the saga's row")
                 .isEqualTo(4);
         assertThat(database().effects(id + "-2")).containsExactly("a", "b", "undo b", "undo a");
+    }
+
+    @Test
+    void moreDefinitionsThanOneStatementReads_areAllScanned() throws Exception {
+        List<Saga<String>> definitions = IntStream.range(0, 60)
+                .mapToObj(i -> Saga.named("many-" + i, 1, Codec.text()).step(step("a")))
+                .toList();
+        try (Sagas sagas = open(definitions.toArray(Saga<?>[]::new));
+                Connection connection = database().pool().getConnection()) {
+            connection.setAutoCommit(false);
+            for (Saga<String> saga : definitions) {
+                sagas.start(connection, saga, id + saga.name(), "");
+            }
+            connection.commit();
+            for (Saga<String> saga : definitions) {
+                assertThat(sagas.find(id + saga.name())
+                                .orElseThrow()
+                                .await(LONG)
+                                .state())
+                        .isEqualTo(SagaState.COMPLETED);
+            }
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -226,5 +227,72 @@ abstract class GuardCases extends GuardedContract {
                     .isEqualTo(new BranchReply.Done());
         }
         assertThat(storedRuns()).as("the step's own row").hasSize(1);
+    }
+
+    @Test
+    void aPlannedClose_takesBackOnlyItsOwnCount_whileTheCompensationHoldsItsRow() throws Exception {
+        SagaCall call = call(run, "send");
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        GuardedSagaParticipant.Compensation<String, Void> hangs = (step, text, none) -> {
+            begun.complete(true);
+            resume.join();
+        };
+        try {
+            try (GuardedSagaParticipant mail = GuardedSagaParticipant.on(database(), MAIL, (step, text) -> null, hangs)
+                    .open()) {
+                get(mail.act(call));
+                storeDeaths("compensate", 3);
+                var unused = mail.compensate(call.withRepeat(true));
+                get(begun);
+                WorkGate.close(List.of(mail.gate()), Duration.ZERO);
+            }
+            assertThat(storedDeaths()).containsExactly(3);
+        } finally {
+            resume.complete(true);
+        }
+    }
+
+    /** The first call after an operator's retry succeeds, but its answer is lost. */
+    @Test
+    void aSuccess_resetsTheCountOfDeaths() throws Exception {
+        SagaCall call = call(run, "send");
+        try (SagaEndpoint mail = GuardedSagaParticipant.on(
+                        database(), MAIL, (step, text) -> null, (step, text, none) -> {})
+                .open()) {
+            storeDeaths("act", 4);
+            storeDeaths("compensate", 4);
+            assertRefused(get(mail.act(call.withRepeat(true))).reply(), Code.UNSUPPORTED);
+            get(mail.act(call));
+            assertThat(get(mail.act(call.withRepeat(true))).reply()).isEqualTo(new BranchReply.Done());
+
+            assertRefused(get(mail.compensate(call.withRepeat(true))), Code.UNSUPPORTED);
+            get(mail.compensate(call));
+            assertThat(get(mail.compensate(call.withRepeat(true)))).isEqualTo(new BranchReply.Done());
+            assertThat(storedDeaths()).isEmpty();
+        }
+    }
+
+    private void storeDeaths(String operation, int deaths) throws SQLException {
+        try (Connection connection = database().getConnection()) {
+            Statements.on(connection)
+                    .update(
+                            "INSERT INTO coordkit_saga_guard (run_id, step, participant, saga_id, saga_name, state,"
+                                    + " seen, created_ms) VALUES (?, ?, ?, '-', '-', 3, ?, 1)",
+                            run,
+                            CountedRepeats.counter("send", operation),
+                            MAIL.name(),
+                            deaths);
+        }
+    }
+
+    private List<Integer> storedDeaths() throws SQLException {
+        try (Connection connection = database().getConnection()) {
+            return Statements.on(connection)
+                    .list(
+                            row -> row.getInt(1),
+                            "SELECT seen FROM coordkit_saga_guard WHERE run_id = ? AND saga_id = '-'",
+                            run);
+        }
     }
 }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class H2EngineTest extends EngineCases {
+class H2EngineTest extends WaitCases {
     @RegisterExtension
     static final SagaDatabase DATABASE = new SagaDatabase(() -> "jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0");
 

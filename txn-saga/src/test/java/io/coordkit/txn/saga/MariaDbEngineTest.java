@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-class MariaDbEngineTest extends EngineCases {
+class MariaDbEngineTest extends WaitCases {
     @RegisterExtension
     static final SagaDatabase DATABASE =
             new SagaDatabase(() -> Servers.shared().mariaDb().createDatabase("saga_engine"));

@@ -1,8 +1,10 @@
 package io.coordkit.txn.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.ConfigurationException;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaState;
@@ -15,7 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-class PostgreSqlEngineTest extends EngineCases {
+class PostgreSqlEngineTest extends WaitCases {
     @RegisterExtension
     static final SagaDatabase DATABASE =
             new SagaDatabase(() -> Servers.shared().postgreSql().createDatabase("saga_engine"));
@@ -34,6 +36,17 @@ class PostgreSqlEngineTest extends EngineCases {
                 SagaAdmin admin = builder(reader).openAdmin()) {
             assertThat(sagas.start(THREE, id, "c").await(LONG).state()).isEqualTo(SagaState.COMPENSATED);
             assertThat(admin.show(id).orElseThrow().reason()).isEqualTo("The input says so");
+        }
+    }
+
+    @Test
+    void withoutTheTableOfWaits_onlyStepsThatWaitAreRefused() throws Exception {
+        open().close();
+        try (HikariDataSource pool = poolWith("SELECT, INSERT, UPDATE, DELETE");
+                Sagas sagas = builder(pool).open().register(THREE)) {
+            assertThatThrownBy(() -> sagas.register(CHECKOUT))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll("'checkout'", "R__coordkit_txn_saga_003.sql");
         }
     }
 

@@ -2,7 +2,13 @@ package io.coordkit.txn.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaSignal;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.saga.StepNotes.Note;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,6 +34,20 @@ class ReleasedEncodingsTest {
                         .map(note -> notes.get(1, note)))
                 .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9);
         assertThat(StepList.parse(stored).text(notes)).isEqualTo(stored);
+    }
+
+    @Test
+    void stepsThatWait_haveLettersOfTheirOwn() {
+        Duration hour = Duration.ofHours(1);
+        StepList steps = StepList.of(Saga.named("waits", 1, Codec.text())
+                .step(SagaStep.sleep("nap", hour))
+                .step(SagaStep.signal(SagaSignal.named("paid", Codec.text()), hour, (step, input, value) -> {}))
+                .pivot(SagaStep.signal(SagaSignal.named("signed", Codec.text()), hour))
+                .then(SagaStep.sleepUntil("later", (step, input) -> Instant.EPOCH)));
+        String stored = "nap:TS: paid:SS: signed:BP: later:TT:";
+
+        assertThat(steps.text(StepNotes.NONE)).isEqualTo(stored);
+        assertThat(StepList.parse(stored)).isEqualTo(steps);
     }
 
     @Test

@@ -1,15 +1,20 @@
 package io.coordkit.txn.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.StoredValues;
+import io.coordkit.txn.internal.StoredValues.Expected;
+import io.coordkit.txn.internal.StoredValues.Value;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -153,17 +158,46 @@ class SettlingTest extends StuckSagas {
     @Test
     void aLocalActionByHand_needsAReadableResult_whichItsCompensationGets() throws SQLException {
         SagaRun run = start(quick().maxAttempts(1), empty.step(failing), "");
-        settle(true);
-        assertThat(awaitAttention().lastError()).contains("none was given");
-        assertThat(admin().settle(id, show().revision(), new byte[] {-1}, "ann", "no text"))
-                .isTrue();
-        assertThat(awaitAttention().lastError()).contains("its codec can read");
+        try (SagaAdmin tool = quick().openAdmin()) {
+            assertThat(((StoredValues) tool).expectedResult(id)).isEmpty();
+            tool.settle(id, awaitAttention().revision(), true, "ann", "checked");
+            assertThat(awaitAttention().lastError()).contains("none was given");
+            tool.settle(id, show().revision(), Codec.text().write("R7\n"), "ann", "from a file");
+            assertThat(awaitAttention().lastError()).contains("line break", "Expected: plain text");
+        }
         assertThat(run.cancel("not wanted")).isTrue();
 
         assertThat(admin().settle(id, show().revision(), Codec.text().write("R7"), "ann", "by hand"))
                 .isTrue();
         awaitEnd(SagaState.COMPENSATED);
         assertThat(DATABASE.effects(id)).containsExactly("undo R7");
+    }
+
+    @Test
+    void anAdminWithTheDefinition_refusesAWrongResultAtOnce_andShowsTheData() {
+        start(quick().maxAttempts(1), empty.step(failing).step(charge), "trip");
+        String revision = awaitAttention().revision();
+        StoredValues stored = (StoredValues) admin();
+        byte[] receipt = Codec.text().write("R7");
+
+        assertThat(stored.expectedResult(id)).contains(new Expected("plain text in UTF-8"));
+        assertThatIllegalArgumentException().isThrownBy(() -> settle(true)).withMessageContaining("none was given");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> admin().settle(id, revision, new byte[0], "ann", "by hand"))
+                .withMessageContaining("is empty");
+        assertThat(admin().settle(id, revision, receipt, "ann", "by hand")).isTrue();
+
+        await(any -> keys.size() == 1);
+        stop();
+        assertThat(stored.expectedResult(id)).contains(new Expected(""));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> admin().settle(id, show().revision(), receipt, "ann", "charged"))
+                .withMessageContaining("has no result");
+        assertThat(stored.values(id))
+                .containsExactly(
+                        new Value("input", Payload.of(Codec.text().write("trip"))),
+                        new Value("result of failing", Payload.of(receipt)));
+        assertThat(stored.values("other")).isEmpty();
     }
 
     @ParameterizedTest

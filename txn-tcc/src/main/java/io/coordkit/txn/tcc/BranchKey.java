@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TxnNames;
@@ -38,6 +39,6 @@ record BranchKey(String gid, String branch) {
 
     @Override
     public String toString() {
-        return gid + "/" + branch.replace("%", "%25").replace("/", "%2F");
+        return OpenBranch.id(gid, branch);
     }
 }

@@ -23,6 +23,9 @@ final class BranchNotes {
     private static final int MAX_HISTORY = 20;
     private static final int MAX_LINE = 600;
 
+    /** The refusal of a settled result describes the whole format. */
+    private static final int MAX_ERROR = 3_000;
+
     /** Why a branch refuses all calls. The names are stored. */
     enum Stop {
         /** A forgotten key, or a procedure's commit. Rows without notes have this cause. */
@@ -97,7 +100,8 @@ final class BranchNotes {
         history.forEach(event -> lines.add("history " + event));
         return lines.stream()
                 .map(LogText::escape)
-                .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE)))
+                .map(line ->
+                        line.substring(0, Math.min(line.length(), line.startsWith("error ") ? MAX_ERROR : MAX_LINE)))
                 .collect(Collectors.joining("\n"))
                 .getBytes(StandardCharsets.UTF_8);
     }

@@ -16,7 +16,6 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each call in one local transaction with its {@link TccGuard}, and repeats it after a deadlock. Thread-safe. */
@@ -32,13 +31,15 @@ final class GuardedBranches implements ParticipantBranches {
     private final ReservationSweeper sweeper;
     private final RepeatedEnds repeats;
     private final BranchAdmin admin;
+    private final NotesTable notes;
 
     private GuardedBranches(
             ParticipantRuntime runtime,
             UserCodeRunner runner,
             TccGuard<?, ?> guard,
-            TccGuardColumns layout,
+            ParticipantTables found,
             PurgeRateLimit pace) {
+        TccGuardColumns layout = found.layout();
         this.name = runtime.name();
         this.hook = runtime.client().hook();
         this.runner = runner;
@@ -48,8 +49,9 @@ final class GuardedBranches implements ParticipantBranches {
         this.pace = pace;
         this.calls = new GuardedCalls(reservations.turns());
         RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
-        this.repeats = new RepeatedEnds(runtime, rows, layout);
-        this.admin = new SqlBranchAdmin(rows, layout, Optional.of(runtime.name()));
+        this.repeats = new RepeatedEnds(runtime, rows, layout, found.closes());
+        this.admin = new SqlBranchAdmin(rows, layout, runtime.name(), guard.settledResults());
+        this.notes = new NotesTable(layout);
         this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, pace, this);
     }
 
@@ -57,22 +59,35 @@ final class GuardedBranches implements ParticipantBranches {
         ApplicationFramework framework = steps instanceof ApplicationFramework.Source given
                 ? given.framework()
                 : ApplicationFramework.onClassPath();
-        framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, TccSteps.class);
-        TccGuardColumns layout = runtime.client().start(runtime.schema(), (session, tables) -> {
+        Class<?> methods = steps instanceof TccListSteps ? TccListSteps.class : TccSteps.class;
+        framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, methods);
+        ParticipantTables found = runtime.client().start(runtime.schema(), (session, tables) -> {
             TableState table = tables.open(session, TccGuardTable.NAME, GuardedParticipant.class);
             session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
-            return TccGuardColumns.checked(session.dialect(), table, runtime.name(), codecs.hasResults());
+            return new ParticipantTables(
+                    TccGuardColumns.checked(session.dialect(), table, runtime.name(), codecs.hasResults()),
+                    ClosedProcesses.open(session, tables, table));
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.reserve();
-        TccGuardTable table = new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
+        TccGuardTable table = new TccGuardTable(found.layout(), runtime.name(), runtime.ttl(), runtime.retention());
         PurgeRateLimit pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
         GuardedBranches branches = new GuardedBranches(
                 runtime,
                 runner,
                 new TccGuard<>(table, steps, codecs, runtime.homes().keySet()),
-                layout,
+                found,
                 pace);
+        if (steps instanceof TccListSteps) {
+            runtime.workers()
+                    .groupConfirms(new ListConfirms(
+                            runtime,
+                            runner,
+                            branches.guard,
+                            branches.calls,
+                            branches.reservations.turns(),
+                            found.layout()));
+        }
         branches.sweeper.start();
         return branches;
     }
@@ -102,6 +117,9 @@ final class GuardedBranches implements ParticipantBranches {
             return hook.hasHook() ? inHook(call, transaction) : transaction.run();
         } catch (RefusedException e) {
             return TryReply.of(e.toReply());
+        } catch (UnusableResultException e) {
+            return runner.executor()
+                    .call(GuardedCalls.AFTER_CONTENTION, sql -> sql.inTransaction(() -> e.stop(sql, notes, call)));
         } catch (OtherBranchException e) {
             return e.answer(
                     call,

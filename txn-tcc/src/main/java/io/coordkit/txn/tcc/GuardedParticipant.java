@@ -174,7 +174,10 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     private CompletableFuture<TryReply> answer(
             WorkGate gate, BranchCall call, LogContext context, @Nullable MultiHold holds) {
         return workers.submit(
-                gate, QueuedCall.of(call), () -> traces.call(context, () -> branches.answer(call, holds)));
+                gate,
+                QueuedCall.of(call),
+                () -> traces.call(context, () -> branches.answer(call, holds)),
+                () -> branches.isOvertaken(call));
     }
 
     /** Returns false, because {@link #call} only passes the call to the participant's own threads. */

@@ -204,7 +204,15 @@ public final class GuardedParticipantBuilder<P> {
         ParticipantBranches branches;
         try {
             branches = opener.open(new ParticipantRuntime(
-                    name, client, schema, ttl, retention, Map.copyOf(homes), workers, scheduler));
+                    name,
+                    client,
+                    context.service().stores,
+                    schema,
+                    ttl,
+                    retention,
+                    Map.copyOf(homes),
+                    workers,
+                    scheduler));
         } catch (Throwable e) {
             scheduler.close();
             workers.close();

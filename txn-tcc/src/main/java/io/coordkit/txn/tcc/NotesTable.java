@@ -2,6 +2,8 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.StoredValues.Value;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.ResultSet;
@@ -54,6 +56,10 @@ record NotesTable(TccGuardColumns layout) {
         }
     }
 
+    void removeResult(Statements sql, BranchKey key) throws SQLException {
+        sql.update("UPDATE " + layout.table() + " SET result = NULL" + TccGuardTable.ONE, key.values());
+    }
+
     /** Lets the memory of an outside service count from this time, because the confirm or cancel has a new key. */
     void storeKeyTime(Statements sql, BranchKey key, Instant time) throws SQLException {
         set(sql, key, "decided_ms = ?", time.toEpochMilli());
@@ -75,6 +81,25 @@ record NotesTable(TccGuardColumns layout) {
         return sql.first(this::branch, select(sql) + TccGuardTable.ONE + " FOR UPDATE", key.values());
     }
 
+    /** Reads the request and the result, where the row has them. An ended branch has no request. */
+    List<Value> values(Statements sql, BranchKey key) throws SQLException {
+        String select = "SELECT payload" + (layout.hasResult() ? ", result" : "") + " FROM " + layout.table();
+        return sql.first(this::values, select + TccGuardTable.ONE, key.values()).orElse(List.of());
+    }
+
+    private List<Value> values(ResultSet row) throws SQLException {
+        List<Value> values = new ArrayList<>();
+        byte[] request = row.getBytes("payload");
+        if (request != null) {
+            values.add(new Value("request", Payload.of(request)));
+        }
+        byte[] result = layout.hasResult() ? row.getBytes("result") : null;
+        if (result != null) {
+            values.add(new Value("result", Payload.of(result)));
+        }
+        return List.copyOf(values);
+    }
+
     /** Lists open and stopped branches. */
     List<StoredBranch> list(Statements sql, Optional<String> participant, BranchKey after, int limit)
             throws SQLException {
@@ -93,16 +118,21 @@ record NotesTable(TccGuardColumns layout) {
 
     private String select(Statements sql) throws SQLException {
         layout.salt().read(sql);
-        return "SELECT gid, branch, participant, home, state, deadline_ms, "
+        return "SELECT gid, branch, participant, home, coordinator, state, deadline_ms, "
                 + layout.dialect().nowMillis() + " AS now_ms" + layout.ifNotes(", notes")
+                + layout.ifSentName(", sent_name")
                 + (layout.isOutside() ? ", answer, decision" : "") + " FROM " + layout.table();
     }
 
     private StoredBranch branch(ResultSet row) throws SQLException {
         BranchNotes notes = layout.notes(row);
         boolean isOutside = layout.isOutside();
+        BranchKey key = BranchKey.of(row);
         return new StoredBranch(
-                BranchKey.of(row),
+                key,
+                BranchIdentity.of(key.gid(), key.branch())
+                        .inLog(row.getString("home"), row.getString("coordinator"))
+                        .sentTo(layout.sentName(row)),
                 row.getString("participant"),
                 row.getString("home"),
                 layout.salt().scope(row.getString("home")),

@@ -10,22 +10,17 @@ import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The branches of a participant that calls an outside service; see {@link GuardedParticipant#outside}. Thread-safe. */
 final class OutsideBranches implements ParticipantBranches {
-    /** Short, because a repeat blocks a thread while it waits for the earlier call. */
-    private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
-
     private final SqlExecutor database;
     private final ReservationTable reservations;
     private final OutsideCalls<?, ?> calls;
@@ -36,28 +31,28 @@ final class OutsideBranches implements ParticipantBranches {
     private final RepeatedEnds repeats;
     private final BranchAdmin admin;
     private final RowTransactions rows;
-
-    /** Keeps the repeats of a slow call from using up the threads. Correctness does not depend on it. */
-    private final BranchTurns sameCalls = BranchTurns.always();
+    private final OutsideTurns running;
 
     private <Q, R> OutsideBranches(
             ParticipantRuntime runtime,
-            TccGuardColumns layout,
+            ParticipantTables found,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
             KeyGuarantee guarantee) {
+        TccGuardColumns layout = found.layout();
         database = runtime.client().sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
-        repeats = new RepeatedEnds(runtime, rows, layout);
-        admin = new SqlBranchAdmin(rows, layout, Optional.of(runtime.name()));
+        repeats = new RepeatedEnds(runtime, rows, layout, found.closes());
+        admin = new SqlBranchAdmin(rows, layout, runtime.name(), codecs.settledResults());
         OutsideGuard guard = new OutsideGuard(
                 new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
                 new OutsideTable(layout, runtime.name()),
                 new NotesTable(layout),
                 codecs,
                 guarantee);
-        calls = new OutsideCalls<>(runtime, rows, guard, steps, codecs, layout.salt());
+        running = new OutsideTurns(rows, new NotesTable(layout));
+        calls = new OutsideCalls<>(runtime, rows, guard, steps, codecs, layout.salt(), running);
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
         pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
@@ -70,15 +65,17 @@ final class OutsideBranches implements ParticipantBranches {
             public ParticipantBranches open(ParticipantRuntime runtime) {
                 ApplicationFramework.onClassPath()
                         .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
-                TccGuardColumns layout = runtime.client().start(runtime.schema(), (sql, tables) -> {
+                ParticipantTables found = runtime.client().start(runtime.schema(), (sql, tables) -> {
                     TableState table = tables.open(sql, OutsideTable.NAME, OutsideSteps.class);
-                    return TccGuardColumns.checked(sql.dialect(), table, runtime.name(), codecs.hasResults())
+                    TccGuardColumns layout = TccGuardColumns.checked(
+                                    sql.dialect(), table, runtime.name(), codecs.hasResults())
                             .with(KeySalt.open(sql, tables, table));
+                    return new ParticipantTables(layout, ClosedProcesses.open(sql, tables, table));
                 });
                 if (runtime.homes().containsKey(NamedLogs.UNNAMED)) {
-                    layout.salt().requireScope(NamedLogs.UNNAMED);
+                    found.layout().salt().requireScope(NamedLogs.UNNAMED);
                 }
-                OutsideBranches branches = new OutsideBranches(runtime, layout, steps, codecs, guarantee);
+                OutsideBranches branches = new OutsideBranches(runtime, found, steps, codecs, guarantee);
                 branches.database.reserve();
                 branches.sweeper.start();
                 return branches;
@@ -96,14 +93,12 @@ final class OutsideBranches implements ParticipantBranches {
         if (call.operation() != Operation.CONFIRM) {
             pace.rowAdded();
         }
-        // A cancel does not wait for the try of its branch, which may hang.
-        return sameCalls
-                .run(
-                        call.gid(),
-                        call.branch() + " " + call.operation(),
-                        MAX_REPEAT_WAIT,
-                        () -> repeats.run(call, () -> carryOut(call)))
-                .orElseThrow(() -> RowTransactions.stillRunning(call));
+        return running.inTurn(call, () -> repeats.run(call, () -> carryOut(call)));
+    }
+
+    @Override
+    public boolean isOvertaken(BranchCall call) {
+        return running.isOvertaken(call);
     }
 
     private TryReply carryOut(BranchCall call) {
@@ -123,7 +118,7 @@ final class OutsideBranches implements ParticipantBranches {
         } catch (TxnException e) {
             throw e;
         } catch (RuntimeException e) { // from a codec
-            throw new TxnException(call + " failed: " + e, e);
+            throw new CallFailedException(call + " failed", e);
         }
     }
 

@@ -6,6 +6,7 @@ import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -33,6 +34,7 @@ final class OutsideCalls<Q, R> {
     private final OutsideSteps<Q, R> steps;
     private final StepCodecs<Q, R> codecs;
     private final KeySalt salt;
+    private final OutsideTurns running;
 
     /**
      * What the service has answered to one try.
@@ -47,7 +49,8 @@ final class OutsideCalls<Q, R> {
             OutsideGuard guard,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
-            KeySalt salt) {
+            KeySalt salt,
+            OutsideTurns running) {
         this.name = runtime.name();
         this.hook = runtime.client().hook();
         this.database = database;
@@ -55,6 +58,7 @@ final class OutsideCalls<Q, R> {
         this.steps = steps;
         this.codecs = codecs;
         this.salt = salt;
+        this.running = running;
     }
 
     /** @throws RefusedException if the guard refuses */
@@ -98,7 +102,7 @@ final class OutsideCalls<Q, R> {
 
     private Answer<R> callTry(BranchCall call, Q request, OutsideRow row) {
         OutsideCall outside = keyed(row.withStoredLog(call), Operation.TRY, 0);
-        return outside(call, row.tried(), () -> {
+        return outside(call, row, row.tried(), () -> {
             try {
                 return written(call, steps.onTry(outside, request));
             } catch (RefusedException e) {
@@ -123,7 +127,7 @@ final class OutsideCalls<Q, R> {
     private void callEnd(BranchCall call, OutsideRow row, @Nullable R result) {
         OutsideCall outside = keyed(row.withStoredLog(call), call.operation(), row.notes().generation);
         Q request = codecs.request(call);
-        outside(call, row.remembersSince(call.operation()), () -> {
+        outside(call, row, row.remembersSince(call.operation()), () -> {
             if (call.operation() == Operation.CONFIRM) {
                 steps.onConfirm(outside, request, result);
             } else {
@@ -134,8 +138,12 @@ final class OutsideCalls<Q, R> {
         requireRow(call, sql -> guard.afterEnd(sql, call, row));
     }
 
+    private <T> T outside(BranchCall call, OutsideRow row, Instant since, Callable<T> step) {
+        return running.outside(call, row, () -> runStep(call, since, step));
+    }
+
     /** Runs the application's code. After an exception, it is unknown what the service has done. */
-    private <T> T outside(BranchCall call, Instant since, Callable<T> step) {
+    private <T> T runStep(BranchCall call, Instant since, Callable<T> step) {
         try {
             return hook.run(name, call.gid(), () -> codecs.request(call), step::call);
         } catch (InterruptedException e) {
@@ -144,7 +152,7 @@ final class OutsideCalls<Q, R> {
         } catch (Exception e) { // the steps may throw any exception
             Throwable cause = LogText.printable(e);
             TxnException unknown =
-                    new TxnException(call + " got no definite answer from the outside service: " + cause, cause);
+                    new CallFailedException(call + " got no definite answer from the outside service", cause);
             try {
                 requireRow(call, sql -> guard.afterFailure(sql, call, since));
             } catch (TxnException unchecked) {

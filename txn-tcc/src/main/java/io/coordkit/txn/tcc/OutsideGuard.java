@@ -2,7 +2,6 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.KeyGuarantee;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -195,20 +194,14 @@ final class OutsideGuard {
             return row;
         }
         row.notes().isUnchecked = false;
-        if (isUsable(call, row.result())) {
+        Optional<String> refusal = codecs.refusal(row.result());
+        if (refusal.isEmpty()) {
             notes.store(sql, BranchKey.of(call), State.TRIED, row.notes());
             return row;
         }
         table.removeAnswer(sql, call);
+        row.notes().lastError = refusal.get();
         return mark(sql, call, row, Stop.UNUSABLE_RESULT);
-    }
-
-    private boolean isUsable(BranchCall call, Optional<Payload> result) {
-        try {
-            return codecs.hasResults() ? codecs.read(call, result) != null : result.isEmpty();
-        } catch (RuntimeException e) { // from the application's codec
-            return false;
-        }
     }
 
     private void write(Statements sql, BranchCall call, OutsideRow row, State state) throws SQLException {

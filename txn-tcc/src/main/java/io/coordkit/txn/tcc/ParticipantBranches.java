@@ -19,6 +19,11 @@ interface ParticipantBranches extends AutoCloseable {
      */
     TryReply answer(BranchCall call, @Nullable MultiHold holds);
 
+    /** Whether the repeats of this running call must no longer wait for it; see {@link OutsideTurns}. May block. */
+    default boolean isOvertaken(BranchCall call) {
+        return false;
+    }
+
     /** Whether a try returns a result. */
     boolean hasResults();
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.Stores;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
@@ -12,10 +13,12 @@ import java.util.Optional;
  * The settings and threads of one participant; see {@link GuardedParticipantBuilder}.
  *
  * @param homes the endpoints for inquiries, by the name of the log; empty if the participant asks none
+ * @param stores shared by all participants of one kit or Spring application
  */
 record ParticipantRuntime(
         String name,
         SqlClient client,
+        Stores stores,
         Optional<String> schema,
         Duration ttl,
         Duration retention,

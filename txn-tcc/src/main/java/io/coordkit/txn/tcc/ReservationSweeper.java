@@ -4,6 +4,7 @@ import io.coordkit.internal.BackgroundLoop;
 import io.coordkit.internal.Backoff;
 import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.internal.Runbook;
+import io.coordkit.internal.SharedPoll;
 import io.coordkit.internal.Threads;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
@@ -36,6 +37,8 @@ import org.slf4j.LoggerFactory;
  * <p>A reservation never ends only because its TTL is over. If the log does not answer, the reservation stays, and the
  * inquiry is repeated after longer and longer waits. The longest wait is the TTL, but at least 1 s and at most 10 s.
  *
+ * <p>The participants of one application share one poll of their table. Only those with due reservations read further.
+ *
  * <p>Several processes can use the same table. Each inquiry is then made by only one of them. Thread-safe.
  */
 @SuppressWarnings("deprecation")
@@ -53,6 +56,7 @@ final class ReservationSweeper {
 
     private final SqlExecutor database;
     private final ReservationTable table;
+    private final SharedPoll poll;
     private final Map<String, InquiryEndpoint> homes;
     private final BackgroundLoop sweeps;
 
@@ -75,6 +79,7 @@ final class ReservationSweeper {
     ReservationSweeper(
             SqlExecutor database,
             ReservationTable table,
+            SharedPoll poll,
             Map<String, InquiryEndpoint> homes,
             Threads threads,
             Consumer<BranchCall> end,
@@ -83,6 +88,7 @@ final class ReservationSweeper {
             PurgeRateLimit pace) {
         this.database = database;
         this.table = table;
+        this.poll = poll;
         this.homes = Map.copyOf(homes);
 
         this.pace = pace;
@@ -111,6 +117,7 @@ final class ReservationSweeper {
         return new ReservationSweeper(
                 database,
                 table,
+                runtime.stores().pollOf(runtime.client().source(), table.name()),
                 DetachedInquiries.of(runtime.homes(), runtime.scheduler()),
                 runtime.client().threads(),
                 call -> end(runtime.workers(), branches, call),
@@ -136,7 +143,11 @@ final class ReservationSweeper {
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
     private static void end(ParticipantWorkers workers, ParticipantBranches branches, BranchCall call) {
-        var unused = workers.submit(workers.served(), QueuedCall.afterInquiry(call), () -> branches.answer(call, null))
+        var unused = workers.submit(
+                        workers.served(),
+                        QueuedCall.afterInquiry(call),
+                        () -> branches.answer(call, null),
+                        () -> branches.isOvertaken(call))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         logger.warn("{} after an inquiry failed. The log is asked again later", call, failure);
@@ -154,7 +165,13 @@ final class ReservationSweeper {
     }
 
     private void sweep() {
-        database.call(AFTER_CONTENTION, sql -> table.due(sql, BATCH)).forEach(this::inquireAlone);
+        Duration idle = poll.idleTime(
+                table.participant(), pause, () -> database.call(AFTER_CONTENTION, sql -> table.withoutDue(sql, BATCH)));
+        if (idle.isZero()) {
+            database.call(AFTER_CONTENTION, sql -> table.due(sql, BATCH)).forEach(this::inquireAlone);
+        } else {
+            sweeps.wakeIn(idle);
+        }
     }
 
     /** Makes one inquiry. Catches failures such as lock timeouts, so that the other reservations are still checked. */

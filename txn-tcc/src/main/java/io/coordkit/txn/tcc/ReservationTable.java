@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The SQL statements on the open reservations of one participant, and on its old rows in the guard table. */
 final class ReservationTable {
@@ -37,6 +38,14 @@ final class ReservationTable {
         this.turns = new BranchTurns(dialect);
     }
 
+    String name() {
+        return table.qualified();
+    }
+
+    String participant() {
+        return participant;
+    }
+
     /** Whoever changes the row of a branch must do that through this object. */
     BranchTurns turns() {
         return turns;
@@ -57,12 +66,26 @@ final class ReservationTable {
      * left out, because they could not be ended now.
      */
     List<DueReservation> due(Statements sql, int limit) throws SQLException {
-        // Without a lower limit, H2 reads the rows of all ended branches, because NULL comes first in its index.
         return sql.list(
                 row -> new DueReservation(reservation(row), layout.sentName(row)),
-                selectOpen() + " AND due_ms > 0 AND due_ms <= " + now + " ORDER BY due_ms LIMIT ?" + free,
+                selectOpen() + " AND " + firstDue() + free,
                 participant,
                 limit);
+    }
+
+    /**
+     * Returns a test for the participants of this table that have no due reservation. It is false for all if the limit
+     * of rows is reached, because further rows may belong to any participant.
+     */
+    Predicate<String> withoutDue(Statements sql, int limit) throws SQLException {
+        List<String> owners =
+                sql.list(row -> row.getString(1), "SELECT participant FROM " + table + " WHERE " + firstDue(), limit);
+        return name -> owners.size() < limit && !owners.contains(name);
+    }
+
+    /** Without a lower limit, H2 reads the rows of all ended branches, because NULL comes first in its index. */
+    private String firstDue() {
+        return "due_ms > 0 AND due_ms <= " + now + " ORDER BY due_ms LIMIT ?";
     }
 
     /** Makes the reservation with the call's gid and number due, whichever participant it belongs to. */

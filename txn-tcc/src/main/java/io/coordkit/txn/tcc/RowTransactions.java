@@ -5,8 +5,9 @@ import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.internal.CallFailedException;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,8 +36,10 @@ record RowTransactions(SqlExecutor database, BranchTurns turns) {
         } catch (RefusedException | OtherBranchException e) {
             throw e;
         } catch (RuntimeException | SQLException e) {
-            String failed = call + " failed in the participant's database: " + e;
-            throw SqlErrors.isContention(e) ? new ParticipantBusyException(failed, e) : new TxnException(failed, e);
+            String failed = call + " failed in the participant's database";
+            throw SqlErrors.isContention(e)
+                    ? new ParticipantBusyException(failed + ": " + FailureText.of(e), e)
+                    : new CallFailedException(failed, e);
         }
     }
 

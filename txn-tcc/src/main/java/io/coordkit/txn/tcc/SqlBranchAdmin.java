@@ -14,6 +14,8 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.SettledResults;
+import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
-final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
+final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
@@ -37,14 +39,26 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
     private final NotesTable table;
     private final Optional<String> participant;
 
+    /** Empty without a participant, because only that has the codec. */
+    private final Optional<SettledResults> results;
+
     /** Changes the notes and other columns of a branch, and returns its next state. */
     @FunctionalInterface
     private interface Change {
         State apply(Statements sql, StoredBranch branch) throws SQLException;
     }
 
+    SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, String participant, SettledResults results) {
+        this(rows, layout, Optional.of(participant), Optional.of(results));
+    }
+
     /** @param participant empty for all participants of the table */
-    SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, Optional<String> participant) {
+    private SqlBranchAdmin(
+            RowTransactions rows,
+            TccGuardColumns layout,
+            Optional<String> participant,
+            Optional<SettledResults> results) {
+        this.results = results;
         this.rows = rows;
         this.layout = layout;
         this.table = new NotesTable(layout);
@@ -63,7 +77,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
                 if (found.isUsable()) {
                     TccGuardColumns layout =
                             new TccGuardColumns(sql.dialect(), found, KeySalt.open(sql, tables, found));
-                    admins.add(new SqlBranchAdmin(rows, layout, Optional.empty()));
+                    admins.add(new SqlBranchAdmin(rows, layout, Optional.empty(), Optional.empty()));
                 }
             }
             return List.copyOf(admins);
@@ -112,6 +126,18 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
     public Optional<BranchDetails> show(String id) {
         BranchKey key = BranchKey.parse(id);
         return read(sql -> table.find(sql, key)).filter(this::isOwn).map(BranchDetails.class::cast);
+    }
+
+    @Override
+    public List<Value> values(String id) {
+        BranchKey key = BranchKey.parse(id);
+        return show(id).isEmpty() ? List.of() : read(sql -> table.values(sql, key));
+    }
+
+    @Override
+    public Optional<Expected> expectedResult(String id) {
+        return show(id).flatMap(branch -> branch.takesResult() ? results : Optional.of(SettledResults.NONE))
+                .map(SettledResults::expected);
     }
 
     private <T> T read(SqlExecutor.Work<T> query) {
@@ -167,8 +193,10 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source {
             return State.CANCELLED;
         }
         if (branch.takesResult()) {
+            results.ifPresent(
+                    check -> check.require(result.map(Payload::toByteArray).orElse(null)));
             table.storeSuccess(sql, branch.key(), result);
-            branch.notes().isUnchecked = isOutside();
+            branch.notes().isUnchecked = true;
         }
         return reopenWithNewKey(sql, branch); // a cancel may have used its key without the result
     }

@@ -7,6 +7,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.SettledResults;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
@@ -32,6 +33,15 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
 
     boolean hasResults() {
         return results.isPresent();
+    }
+
+    SettledResults settledResults() {
+        return new SettledResults(results);
+    }
+
+    /** Says why the result that an operator has stored cannot be used; empty if it can. */
+    Optional<String> refusal(Optional<Payload> settled) {
+        return settledResults().refusal(settled.map(Payload::toByteArray).orElse(null));
     }
 
     Q request(BranchCall call) {

@@ -3,7 +3,6 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.Runbook;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.txn.core.ParsedSql;
-import io.coordkit.txn.spi.BranchCall;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -38,10 +37,13 @@ final class StepHandles {
         R run(Handle lent) throws SQLException;
     }
 
-    private record Step(LocalTransaction local, Connection lent, BranchCall call) {}
+    private record Step(LocalTransaction local, Connection lent, Object call) {}
 
-    /** @param lent the wrapper of the transaction's connection */
-    <R> Optional<R> run(LocalTransaction local, Connection lent, BranchCall call, Business<R> business)
+    /**
+     * @param lent the wrapper of the transaction's connection
+     * @param call names the call in messages
+     */
+    <R> Optional<R> run(LocalTransaction local, Connection lent, Object call, Business<R> business)
             throws SQLException {
         Step outer = CURRENT.get(); // business logic can call another participant
         CURRENT.set(new Step(local, lent, call));
@@ -82,7 +84,7 @@ final class StepHandles {
             return own;
         }
 
-        private void end(BranchCall call, Runnable actions) {
+        private void end(Object call, Runnable actions) {
             ended = true;
             try {
                 actions.run();

@@ -1,7 +1,9 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;
@@ -25,6 +27,7 @@ import java.util.Optional;
  */
 record StoredBranch(
         BranchKey key,
+        BranchIdentity identity,
         String participant,
         String home,
         Optional<String> keyScope,
@@ -35,7 +38,7 @@ record StoredBranch(
         BranchNotes notes,
         Instant deadline,
         Instant now)
-        implements BranchDetails, AttentionCause.Item {
+        implements BranchDetails, AttentionCause.Item, Advice.Source, BranchIdentity.Source {
 
     @Override
     public String id() {
@@ -109,7 +112,12 @@ record StoredBranch(
 
     @Override
     public List<String> advice() {
-        return BranchAdvice.steps(this);
+        return advices().stream().map(Advice::line).toList();
+    }
+
+    @Override
+    public List<Advice> advices() {
+        return BranchSteps.of(this);
     }
 
     @Override
@@ -137,9 +145,10 @@ record StoredBranch(
         return List.copyOf(notes.history);
     }
 
+    /** A branch whose calls have died or hang continues when one of them returns. An operator's stop prevents that. */
     @Override
     public boolean canStop() {
-        return stored == State.TRIED && call().isPresent();
+        return stored == State.TRIED ? call().isPresent() : stored == State.TRY_IN_DOUBT && notes.stop == Stop.DEATHS;
     }
 
     @Override

@@ -7,12 +7,17 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.internal.SettledResults;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.StepHandles.Business;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +86,10 @@ final class TccGuard<Q, R> {
 
     boolean hasResults() {
         return codecs.hasResults();
+    }
+
+    SettledResults settledResults() {
+        return codecs.settledResults();
     }
 
     Q request(BranchCall call) {
@@ -169,13 +178,47 @@ final class TccGuard<Q, R> {
 
     /** Participants without results never use the column, so their table need not have it. */
     private Optional<Payload> storedResult(LocalTransaction local, BranchCall call) throws SQLException {
-        return hasResults() ? table.result(local.sql(), call) : Optional.empty();
+        return hasResults() ? usable(table.result(local.sql(), call)) : Optional.empty();
+    }
+
+    private Optional<Payload> usable(TccGuardTable.Result stored) {
+        Optional<String> refusal = stored.notes().isUnchecked ? codecs.refusal(stored.bytes()) : Optional.empty();
+        if (refusal.isPresent()) {
+            throw new UnusableResultException(refusal.get(), stored.notes().revision);
+        }
+        return stored.bytes();
     }
 
     private void confirm(LocalTransaction local, BranchCall call) throws SQLException {
         if (table.endTried(local.sql(), call, TccGuardRow.State.CONFIRMED) || confirmAfterReading(local, call)) {
             mustNotRefuse(local, call, steps::onConfirm);
         }
+    }
+
+    /**
+     * Confirms several branches by one call of the business logic. Call this only if the steps are {@link TccListSteps}.
+     *
+     * @param name names the calls in messages
+     * @return false unless all branches are in the usual state. The business logic has not run then, and the caller must
+     *     roll back
+     */
+    boolean confirmAll(LocalTransaction local, String name, List<BranchCall> calls) throws SQLException {
+        if (!table.confirmTried(local.sql(), calls)) {
+            return false;
+        }
+        Map<BranchKey, TccGuardTable.Result> results = hasResults() ? table.results(local.sql(), calls) : Map.of();
+        List<ConfirmList.Item<Q, R>> items = new ArrayList<>();
+        for (BranchCall call : calls) {
+            Optional<Payload> stored =
+                    hasResults() ? usable(Objects.requireNonNull(results.get(BranchKey.of(call)))) : Optional.empty();
+            items.add(new ConfirmList.Item<>(call, codecs.request(call), codecs.read(call, stored)));
+            local.protect((sql, inDoubt) -> table.doubt(sql, call, inDoubt));
+        }
+        local.lend(connection -> handles.run(local, connection, name, lent -> {
+            ((TccListSteps<Q, R>) steps).onConfirmList(new ConfirmList<>(lent, items));
+            return null;
+        }));
+        return true;
     }
 
     /** Returns whether the business logic must run. The try may have committed after the update found no row. */

@@ -55,6 +55,10 @@ record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
         return found.has("sent_name");
     }
 
+    boolean hasResult() {
+        return found.has("result");
+    }
+
     boolean hasNotes() {
         return found.has("notes");
     }

@@ -5,12 +5,18 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL statements on the guard table. All of them run inside the participant's local transaction. */
@@ -68,16 +74,38 @@ final class TccGuardTable {
         sql.update("UPDATE " + table + " SET result = ?" + ONE, result.toByteArray(), call.gid(), call.branch());
     }
 
-    /**
-     * Reads the result of a branch whose row this transaction has changed. Empty if the try stored none, which is not
-     * the same as a result of zero bytes.
-     */
-    Optional<Payload> result(Statements sql, BranchCall call) throws SQLException {
+    /** @param bytes empty if the try stored no result, which is not the same as a result of zero bytes */
+    record Result(Optional<Payload> bytes, BranchNotes notes) {}
+
+    /** Reads the result of a branch whose row this transaction has changed. */
+    Result result(Statements sql, BranchCall call) throws SQLException {
         return sql.one(
-                row -> Optional.ofNullable(row.getBytes(1)).map(Payload::of),
-                "SELECT result FROM " + table + ONE + " FOR UPDATE",
+                this::result,
+                "SELECT result" + layout.ifNotes(", notes") + " FROM " + table + ONE + " FOR UPDATE",
                 call.gid(),
                 call.branch());
+    }
+
+    /**
+     * As {@link #result(Statements, BranchCall)}, for several branches in one round trip. On MySQL, a read without a lock
+     * would begin the transaction's snapshot. The business logic would then see old data even after its own locks.
+     */
+    Map<BranchKey, Result> results(Statements sql, List<BranchCall> calls) throws SQLException {
+        String one = "SELECT * FROM (SELECT gid, branch, result" + layout.ifNotes(", notes") + " FROM " + table + ONE
+                + " FOR UPDATE) one_row";
+        return sql
+                .list(
+                        row -> Map.entry(BranchKey.of(row), result(row)),
+                        String.join(" UNION ALL ", Collections.nCopies(calls.size(), one)),
+                        calls.stream()
+                                .flatMap(call -> BranchKey.of(call).values().stream())
+                                .toList())
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private Result result(ResultSet row) throws SQLException {
+        return new Result(Optional.ofNullable(row.getBytes("result")).map(Payload::of), layout.notes(row));
     }
 
     /**
@@ -103,9 +131,39 @@ final class TccGuardTable {
      * @return whether the row has changed
      */
     boolean endTried(Statements sql, BranchCall call, TccGuardRow.State state) throws SQLException {
-        long epoch = call.epoch();
-        List<String> origin = List.of(call.origin().home(), call.origin().coordinator());
-        return sql.update(end, state.code, epoch, call.gid(), call.branch(), epoch, origin, fixedValues(call)) == 1;
+        return sql.update(end, endValues(call, state)) == 1;
+    }
+
+    /**
+     * As {@link #endTried}, for several confirms. A batch finds each row by its key. For one statement with many keys, the
+     * database may choose to read the whole table, and MySQL would then lock all of it.
+     *
+     * @return whether all rows have changed
+     */
+    boolean confirmTried(Statements sql, List<BranchCall> calls) throws SQLException {
+        int[] counts = sql.updateEach(
+                end,
+                calls.stream()
+                        .map(call -> endValues(call, TccGuardRow.State.CONFIRMED))
+                        .toList());
+        if (counts[0] == Statement.SUCCESS_NO_INFO) {
+            throw new SQLFeatureNotSupportedException(
+                    "The driver does not count the rows of a batch. Add useBulkStmts=false to the URL of MariaDB");
+        }
+        return Arrays.stream(counts).allMatch(count -> count == 1);
+    }
+
+    private List<Object> endValues(BranchCall call, TccGuardRow.State state) {
+        List<Object> values = new ArrayList<>(List.of(
+                state.code,
+                call.epoch(),
+                call.gid(),
+                call.branch(),
+                call.epoch(),
+                call.origin().home(),
+                call.origin().coordinator()));
+        values.addAll(fixedValues(call));
+        return values;
     }
 
     /**

@@ -70,6 +70,32 @@ public interface TccSteps<Q, R> extends ParticipantSteps<Q, R> {
         };
     }
 
+    /** Returns steps that can also confirm many reservations at once; see {@link TccListSteps}. */
+    static <Q, R> TccListSteps<Q, R> of(
+            Try<Q, R> onTry, End<Q, R> onConfirm, End<Q, R> onCancel, TccListSteps.ListEnd<Q, R> onConfirmList) {
+        return new TccListSteps<>() {
+            @Override
+            public @Nullable R onTry(StepContext step, Q request) throws SQLException {
+                return onTry.run(step, request);
+            }
+
+            @Override
+            public void onConfirm(StepContext step, Q request, @Nullable R result) throws SQLException {
+                onConfirm.run(step, request, result);
+            }
+
+            @Override
+            public void onCancel(StepContext step, Q request, @Nullable R result) throws SQLException {
+                onCancel.run(step, request, result);
+            }
+
+            @Override
+            public void onConfirmList(ConfirmList<Q, R> list) throws SQLException {
+                onConfirmList.run(list);
+            }
+        };
+    }
+
     /** A try as a lambda. */
     @FunctionalInterface
     interface Try<Q, R> {

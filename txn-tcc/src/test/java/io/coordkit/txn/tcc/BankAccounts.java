@@ -73,6 +73,18 @@ final class BankAccounts implements TccParticipant<String[]> {
                 isIn(payload) ? "coming = coming - :amount" : "frozen = frozen - :amount, balance = balance + :amount");
     }
 
+    /** Returns these steps with a confirm for lists. */
+    TccSteps<String[], Void> withLists() {
+        return TccSteps.of(
+                (step, payload) -> {
+                    onTry(step.handle(), step.call(), payload);
+                    return null;
+                },
+                (step, payload, none) -> onConfirm(step.handle(), step.call(), payload),
+                (step, payload, none) -> onCancel(step.handle(), step.call(), payload),
+                list -> list.items().forEach(item -> onConfirm(list.handle(), item.call(), item.request())));
+    }
+
     private static boolean isIn(String[] payload) {
         return payload[0].equals("in");
     }

@@ -4,8 +4,10 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.CoordException;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.RetrySchedule;
@@ -150,8 +152,11 @@ final class BankProcess {
     /** @param patience how long to wait for a connection */
     static GuardedParticipant bank(int bank, String url, Duration patience, int accounts, TxnLog log) {
         HikariDataSource pool = pool(url, patience);
-        return GuardedParticipant.on(pool, new BankAccounts(Jdbi.create(pool), accounts), BankAccounts::read)
-                .name(participant(bank))
+        Codec<String[]> payloads = Codec.of(words -> Codec.text().write(String.join(" ", words)), BankAccounts::read);
+        return GuardedParticipant.on(
+                        pool,
+                        ParticipantType.of(participant(bank), payloads),
+                        new BankAccounts(Jdbi.create(pool), accounts).withLists())
                 .reservationTtl(Duration.ofMillis(500))
                 .asks("default", LogInquiries.on(log))
                 .open();

@@ -19,14 +19,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class PostgreSqlGuardTest extends SqlServerGuardContract {
-    /** The server looks for deadlocks soon, because the tests cause many. */
     @BeforeAll
     static void start() {
-        start(
-                Servers.shared().postgreSql().createDatabase("guarded_participant")
-                        + "&options=-c%20deadlock_timeout=20ms",
-                "COLLATE \"C\"",
-                "CREATE PROCEDURE commit_early() LANGUAGE plpgsql AS 'BEGIN COMMIT; END'");
+        startOnPostgreSql(Servers.shared().postgreSql().createDatabase("guarded_participant"));
         Jdbi.create(database()).useHandle(handle -> handle.execute("CREATE TABLE item (id VARCHAR(50) PRIMARY KEY)"));
     }
 

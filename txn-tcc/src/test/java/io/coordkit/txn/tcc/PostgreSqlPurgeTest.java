@@ -3,6 +3,7 @@ package io.coordkit.txn.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.SharedPoll;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
@@ -84,7 +85,15 @@ class PostgreSqlPurgeTest {
         var unused = client.start(Optional.empty(), (session, tables) -> true);
         SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE);
         ReservationSweeper sweeper = new ReservationSweeper(
-                database, table, Map.of(), client.threads(), call -> {}, Duration.ofMinutes(1), RETENTION, pace);
+                database,
+                table,
+                new SharedPoll(System::nanoTime),
+                Map.of(),
+                client.threads(),
+                call -> {},
+                Duration.ofMinutes(1),
+                RETENTION,
+                pace);
         long began = System.nanoTime();
 
         sweeper.start();

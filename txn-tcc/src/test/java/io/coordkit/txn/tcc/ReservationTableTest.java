@@ -30,14 +30,16 @@ class ReservationTableTest {
             assertThat(table.due(sql, 10))
                     .extracting(due -> due.reservation().gid())
                     .containsExactly("gid-7");
+            assertThat(table.withoutDue(sql, 10)).accepts("payments").rejects("stock");
+            assertThat(table.withoutDue(sql, 1)).as("a full page").rejects("payments", "stock");
             List<String> queries = sql.list(
                     row -> row.getString(1),
-                    "SELECT SQL_STATEMENT FROM INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE 'SELECT gid%'");
-            assertThat(queries).hasSize(2);
+                    "SELECT SQL_STATEMENT FROM INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE 'SELECT %due_ms > 0%'"
+                            + " AND SQL_STATEMENT NOT LIKE '%STATISTICS%'");
+            assertThat(queries).hasSize(3);
             for (String query : queries) {
-                assertThat(handle.createQuery("EXPLAIN ANALYZE " + query)
-                                .bind(0, "stock")
-                                .bind(1, 10)
+                Object[] arguments = query.contains("participant = ?") ? new Object[] {"stock", 10} : new Object[] {10};
+                assertThat(handle.select("EXPLAIN ANALYZE " + query, arguments)
                                 .mapTo(String.class)
                                 .one())
                         .containsIgnoringCase("ix_coordkit_tcc_guard_due")

@@ -4,6 +4,7 @@ import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -12,6 +13,11 @@ import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.StoredValues;
+import io.coordkit.txn.internal.StoredValues.Expected;
+import io.coordkit.txn.internal.StoredValues.Value;
 import io.coordkit.txn.spi.Operation;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -32,6 +39,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SettlingTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ID = "shop/order/1";
+    private static final Payload RESULT = Payload.of(Codec.text().write("authorisation-1"));
+    private static final Value REQUEST = new Value("request", Payload.of(new byte[] {'a'}));
 
     private final HikariDataSource pool = OutsideDatabase.open(OutsideDatabase.h2(), 3);
     private final PaymentService service = new PaymentService(false);
@@ -70,13 +79,17 @@ class SettlingTest {
 
     /** Begins a call in another process. It reaches the service only after {@link #resume}. */
     private CompletableFuture<String> pause(Operation operation) {
+        return pause(open(), operation);
+    }
+
+    private CompletableFuture<String> pause(GuardedParticipant process, Operation operation) {
         AtomicBoolean isPaused = new AtomicBoolean();
         service.use((any, isAnswer) -> {
             if (!isPaused.getAndSet(true)) {
                 resume.await();
             }
         });
-        CompletableFuture<String> answer = BranchCalls.begin(open(), "shop/order", operation, 2);
+        CompletableFuture<String> answer = BranchCalls.begin(process, "shop/order", operation, 2);
         Patiently.await("the pause", LONG, isPaused::get);
         return answer;
     }
@@ -92,6 +105,22 @@ class SettlingTest {
     private void settle(boolean tookEffect) {
         assertThat(admin.settle(ID, branch().revision(), tookEffect, "eve", "checked\nrunner \u20ac"))
                 .isTrue();
+    }
+
+    private void settleWithResult(Operation operation, boolean tookEffect) {
+        if (operation == TRY && tookEffect) {
+            admin.settle(ID, branch().revision(), RESULT.toByteArray(), "ada", "x");
+        } else {
+            settle(tookEffect);
+        }
+    }
+
+    /** An admin without codecs, as in coordctl. */
+    private BranchAdmin tool(boolean isOutside) {
+        return GuardedParticipant.openAdmins(pool, null).stream()
+                .filter(each -> each.isOutside() == isOutside)
+                .findFirst()
+                .orElseThrow();
     }
 
     private void execute(String sql) {
@@ -171,7 +200,7 @@ class SettlingTest {
         }
         CompletableFuture<String> late = pause(operation);
         stop();
-        settle(tookEffect);
+        settleWithResult(operation, tookEffect);
         assertThat(admin.needingAttention(1)).isEmpty();
         resume.countDown();
 
@@ -180,6 +209,43 @@ class SettlingTest {
         assertThat(branch().canRetry()).isFalse();
         settle(true);
         assertThat(admin.needingAttention(1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRY, true", "CONFIRM, false", "CONFIRM, true", "CANCEL, false"})
+    void aSettledCallThatStillHangs_holdsUpNoRepeat_andItsSuccessNeedsAttention(
+            Operation operation, boolean tookEffect) {
+        if (operation != TRY) {
+            send(TRY);
+        }
+        CompletableFuture<String> late = pause(participant, operation);
+        stop();
+        settleWithResult(operation, tookEffect);
+
+        assertThat(send(operation)).isEqualTo("done");
+        assertThat(branch().state())
+                .isEqualTo(operation == TRY ? "open" : operation == CONFIRM ? "confirmed" : "cancelled");
+
+        resume.countDown();
+        assertThat(late.join()).isEqualTo("HEURISTIC");
+        assertThat(branch().problem()).contains("after the branch was settled");
+    }
+
+    @Test
+    void aHangingCall_isNotRepeatedBesideItself_untilAnOperatorRetriesIt() {
+        send(TRY);
+        CompletableFuture<String> late = pause(participant, CONFIRM);
+        assertThat(send(CONFIRM)).isEqualTo("failed");
+        assertThat(service.payments()).isZero();
+
+        stop();
+        assertThat(send(CONFIRM)).isEqualTo("HEURISTIC");
+        admin.retry(ID, branch().revision(), "ada", "it is up");
+        assertThat(send(CONFIRM)).isEqualTo("done");
+
+        resume.countDown();
+        assertThat(late.join()).isEqualTo("done");
+        assertThat(service.payments()).isOne();
     }
 
     @Test
@@ -200,15 +266,58 @@ class SettlingTest {
     void aMissingOrUnreadableResult_isAskedForAgain() {
         fail(TRY, true);
         stop();
-        settle(true);
+        BranchAdmin tool = tool(true);
+        assertThat(((StoredValues) tool).expectedResult(ID)).isEmpty();
+        tool.settle(ID, branch().revision(), true, "ada", "x");
         assertThat(send(TRY)).isEqualTo("HEURISTIC");
-        admin.settle(ID, branch().revision(), new byte[] {(byte) 0xff}, "ada", "x");
+        tool.settle(ID, branch().revision(), Codec.text().write("authorisation-1\n"), "ada", "x");
         assertThat(send(CANCEL)).isEqualTo("HEURISTIC");
         assertThat(branch().problem()).contains("result");
+        assertThat(branch().lastError()).contains("line break", "Expected: plain text");
 
         admin.settle(ID, branch().revision(), Codec.text().write("authorisation-1"), "ada", "x");
         assertThat(send(CANCEL)).isEqualTo("done");
         assertThat(service.openAuthorisations()).isZero();
+    }
+
+    @Test
+    void theParticipantsAdmin_refusesAWrongResultAtOnce_andShowsTheData() {
+        fail(TRY, true);
+        stop();
+        String revision = branch().revision();
+        StoredValues stored = (StoredValues) admin;
+
+        assertThat(stored.expectedResult(ID)).contains(new Expected("plain text in UTF-8"));
+        assertThatIllegalArgumentException().isThrownBy(() -> settle(true)).withMessageContaining("none was given");
+        assertThatIllegalArgumentException().isThrownBy(() -> admin.settle(ID, revision, new byte[0], "ada", "x"));
+        assertThat(stored.values(ID)).containsExactly(REQUEST);
+        assertThat(admin.settle(ID, revision, RESULT.toByteArray(), "ada", "x")).isTrue();
+
+        assertThat(stored.values(ID)).containsExactly(REQUEST, new Value("result", RESULT));
+        assertThat(stored.expectedResult(ID)).contains(new Expected(""));
+        assertThat(stored.values("other/1")).isEmpty();
+    }
+
+    @Test
+    void aWrongResultOfALocalTryInDoubt_neverReachesTheCancel() {
+        List<String> cancelled = new CopyOnWriteArrayList<>();
+        TccSteps<String, String> steps =
+                TccSteps.of((step, order) -> "half", (step, order, id) -> {}, (step, order, id) -> cancelled.add(id));
+        GuardedParticipant local = GuardedParticipant.on(pool, PaymentSteps.TYPE, steps)
+                .asksNobody()
+                .open();
+        opened.add(local);
+        BranchCalls.begin(local, "shop/order", TRY, 1).join();
+        execute("UPDATE coordkit_tcc_guard SET state = 4, result = NULL");
+        BranchAdmin tool = tool(false);
+
+        tool.settle(ID, tool.show(ID).orElseThrow().revision(), Codec.text().write("R7\n"), "ada", "x");
+        assertThat(BranchCalls.begin(local, "shop/order", CANCEL, 2).join()).isEqualTo("HEURISTIC");
+        assertThat(tool.show(ID).orElseThrow().lastError()).contains("line break");
+        tool.settle(ID, tool.show(ID).orElseThrow().revision(), Codec.text().write("R7"), "ada", "x");
+
+        assertThat(BranchCalls.begin(local, "shop/order", CANCEL, 3).join()).isEqualTo("done");
+        assertThat(cancelled).containsExactly("R7");
     }
 
     @Test
@@ -222,6 +331,20 @@ class SettlingTest {
 
         assertThat(send(CONFIRM)).isEqualTo("done");
         assertThat(service.payments()).isOne();
+    }
+
+    @Test
+    void aGuardTableWithoutResults_showsTheRequest() {
+        TccSteps<String, Void> steps =
+                TccSteps.of((step, order) -> null, (step, order, no) -> {}, (step, order, no) -> {});
+        try (GuardedParticipant local = GuardedParticipant.on(pool, ParticipantType.of("payments", Codec.text()), steps)
+                .asksNobody()
+                .open()) {
+            BranchCalls.begin(local, "shop/order", TRY, 1).join();
+        }
+        execute("ALTER TABLE coordkit_tcc_guard DROP COLUMN result, notes");
+
+        assertThat(((StoredValues) tool(false)).values(ID)).containsExactly(REQUEST);
     }
 
     @Test
@@ -244,6 +367,7 @@ class SettlingTest {
         GuardedParticipant without = open();
         assertThat(BranchCalls.begin(without, "shop/order", TRY, 1).join()).isEqualTo("done");
         assertThat(without.admin().list("", 9)).hasSize(1);
+        assertThat(((StoredValues) without.admin()).values(ID)).containsExactly(REQUEST, new Value("result", RESULT));
 
         assertThatThrownBy(() -> without.admin().stop(ID, "", "ada", "x"))
                 .hasMessageContainingAll("R__coordkit_txn_tcc_002.sql", "ALTER TABLE");

@@ -29,21 +29,29 @@ abstract class SqlServerGuardContract extends ParticipantContract {
     /** The clause that makes a column of this database case-sensitive. */
     private static String binary;
 
-    private final EffectRows business =
-            new EffectRows(database(), binary, REFUSE, this::mustFail, this::mustCommitEarly);
+    final EffectRows business = new EffectRows(database(), binary, REFUSE, this::mustFail, this::mustCommitEarly);
 
     static DataSource database() {
         return pool;
     }
 
     static void startOn(SqlServer server) {
-        start(
-                server.createDatabase("guarded_participant"),
-                "COLLATE utf8mb4_bin",
-                "CREATE PROCEDURE commit_early() COMMIT");
+        startOnMySql(server.createDatabase("guarded_participant"));
     }
 
-    static void start(String url, String clause, String procedure) {
+    static void startOnMySql(String url) {
+        start(url, "COLLATE utf8mb4_bin", "CREATE PROCEDURE commit_early() COMMIT");
+    }
+
+    /** The server looks for deadlocks soon, because the tests cause many. */
+    static void startOnPostgreSql(String url) {
+        start(
+                url + "&options=-c%20deadlock_timeout=20ms",
+                "COLLATE \"C\"",
+                "CREATE PROCEDURE commit_early() LANGUAGE plpgsql AS 'BEGIN COMMIT; END'");
+    }
+
+    private static void start(String url, String clause, String procedure) {
         binary = clause;
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);

@@ -20,23 +20,35 @@ import org.jspecify.annotations.Nullable;
 public class LimitedStatements extends Statements {
     private final Duration answerLimit;
     private final Queue<RunningCall> running = new ConcurrentLinkedQueue<>();
+    private Duration timeLeft;
 
     /** @param answerLimit how long the connection waits for an answer */
     protected LimitedStatements(Connection connection, Dialect dialect, Duration answerLimit) {
         super(connection, dialect);
         this.answerLimit = answerLimit;
+        this.timeLeft = answerLimit;
     }
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         T result = limited(
-                new RunningCall(this, statement, answerLimit),
+                new RunningCall(this, statement, answerLimit, timeLeft),
                 call,
                 "Look for locked rows, a missing standby, or a network failure");
         if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
             throw new SQLTimeoutException("The commit was cancelled while it waited for a standby. It may stand");
         }
         return result;
+    }
+
+    /** As {@link #execute}, but the statement is also ended on the server after the given time. */
+    public final void executeWithin(Duration limit, String sql) throws SQLException {
+        timeLeft = limit;
+        try {
+            execute(sql);
+        } finally {
+            timeLeft = answerLimit;
+        }
     }
 
     /** How long the connection waits for an answer. */

@@ -29,9 +29,15 @@ final class RunningCall {
 
     /** @param statement null for a commit */
     RunningCall(Statements session, @Nullable Statement statement, Duration answerLimit) {
+        this(session, statement, answerLimit, answerLimit);
+    }
+
+    /** @param timeLeft ends the call earlier than the connection's limit would */
+    RunningCall(Statements session, @Nullable Statement statement, Duration answerLimit, Duration timeLeft) {
         this.session = session;
         this.statement = statement;
-        this.allowedNanos = answerLimit.toNanos() - Math.min(TIME_TO_END.toNanos(), answerLimit.toNanos() / 5);
+        long toEnd = Math.min(TIME_TO_END.toNanos(), answerLimit.toNanos() / 5);
+        this.allowedNanos = Math.min(answerLimit.toNanos() - toEnd, timeLeft.toNanos());
     }
 
     boolean isOverdue() {

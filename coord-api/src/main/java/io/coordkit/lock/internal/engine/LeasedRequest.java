@@ -4,6 +4,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -69,6 +70,12 @@ final class LeasedRequest implements Candidacy {
     @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
         return candidacy.keepFor(time);
+    }
+
+    /** Does not use {@link #inTurn}, because a poll without an answer must not delay an extension or the release. */
+    @Override
+    public CompletionStage<Optional<String>> poll() {
+        return candidacy.poll();
     }
 
     /** Replaces the minimum time. */

@@ -9,7 +9,9 @@ import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordEvent.LockAcquired;
 import io.coordkit.observe.CoordEvent.LockCallFailed;
 import io.coordkit.observe.CoordEvent.LockLost;
+import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -179,7 +181,7 @@ final class LockDriver implements LockEffects {
      * Calls the backend. If the backend throws an exception, which its contract forbids, this counts as a failed
      * answer.
      */
-    private static <T> CompletionStage<T> callStore(Supplier<CompletionStage<T>> call) {
+    static <T> CompletionStage<T> callStore(Supplier<CompletionStage<T>> call) {
         try {
             return call.get();
         } catch (RuntimeException | Error e) {
@@ -213,14 +215,17 @@ final class LockDriver implements LockEffects {
                         client.timing.since(ownership.since()),
                         reason);
         // In the store, the lock may still belong to this client. It is released there after the onLost actions, or
-        // after one TTL if they take longer.
+        // after one TTL if they take longer. The actions of a lease may rely on the rest of that lease.
         Runnable release = () -> update(now -> ownership.request().release());
         if (listeners.isEmpty()) {
             release.run();
         } else {
-            client.runtime.scheduler().schedule(client.options.ttl(), release);
+            Duration limit = Collections.max(
+                    List.of(client.options.ttl(), ownership.request().remaining()));
+            Scheduled atLimit = client.runtime.scheduler().schedule(limit, release);
             runCallback(() -> {
                 listeners.forEach(this::runLogged);
+                atLimit.cancel();
                 release.run();
             });
         }

@@ -47,7 +47,7 @@ interface LockEffects {
     /**
      * Reports a failed call to the store.
      *
-     * @param call {@code request}, {@code renew} or {@code abandon}
+     * @param call {@code request}, {@code renew}, {@code poll} or {@code abandon}
      * @param first true if this is the first failure since the store's last answer, and the call is repeated
      */
     void callFailed(LockRequest request, String call, Throwable failure, boolean first);

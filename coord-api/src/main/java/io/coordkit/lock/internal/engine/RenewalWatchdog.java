@@ -15,13 +15,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Renews every lock that a client holds, a third of the TTL after the last renewal. Renewals that are due together are
  * sent in one batch. The watchdog also marks locks as lost when their deadline passes. One timer serves all locks. It
  * ticks four times per renewal interval, and only while the client holds a lock. Locks with a {@link FixedLease} are
- * not renewed, and have timers of their own. Thread-safe.
+ * not renewed. They get a {@link LeasePoll} instead, and have timers of their own for their deadlines. Thread-safe.
  */
 final class RenewalWatchdog {
     private final LockEngine client;
     private final Duration tick;
     private final Duration interval;
     private final Map<LockRequest, LockDriver> watched = new ConcurrentHashMap<>();
+    private final Map<LockRequest, LeasePoll> leases = new ConcurrentHashMap<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
 
     RenewalWatchdog(LockEngine client) {
@@ -34,12 +35,15 @@ final class RenewalWatchdog {
     void watch(LockRequest request, LockDriver lock) {
         if (lock.id().lease() == null) {
             watched.put(request, lock);
-            startTicking();
+        } else {
+            leases.put(request, new LeasePoll(lock, request, interval));
         }
+        startTicking();
     }
 
     void unwatch(LockRequest request) {
         watched.remove(request);
+        leases.remove(request);
     }
 
     /** Marks the lock as lost when its deadline passes, unless it is renewed before. */
@@ -55,10 +59,12 @@ final class RenewalWatchdog {
 
     private void tick() {
         try {
-            renewAndExpire(client.timing.now());
+            long now = client.timing.now();
+            renewAndExpire(now);
+            leases.values().forEach(poll -> poll.sendIfDue(now));
         } finally { // also after a failure, because every renewal needs a tick
             ticking.set(false);
-            if (!watched.isEmpty()) {
+            if (!watched.isEmpty() || !leases.isEmpty()) {
                 startTicking();
             }
         }

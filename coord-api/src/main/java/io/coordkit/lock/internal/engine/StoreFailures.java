@@ -22,8 +22,12 @@ final class StoreFailures {
     }
 
     void add(Throwable failure) {
-        last = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        last = unwrap(failure);
         count++;
+    }
+
+    static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Returns whether a repeated call would fail again, because a setting is the reason. */

@@ -36,8 +36,9 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
         Object isReadOnly = TransactionSynchronizationManager.getResource(new OpenTransaction(holder));
         if (Boolean.TRUE.equals(isReadOnly)) {
             // Some databases would accept Coordkit's row, while Hibernate drops the application's changes.
-            throw new IllegalStateException("A message, a saga or the id of an inbox cannot be stored, because the"
-                    + " current transaction is read-only. Remove readOnly from the @Transactional that begins it");
+            throw new IllegalStateException(
+                    "A message, a saga, a signal or the id of an inbox cannot be stored, because the"
+                            + " current transaction is read-only. Remove readOnly from the @Transactional that begins it");
         }
         return isReadOnly != null || holder instanceof SharedConnection
                 ? Optional.of(holder.getConnection())

@@ -5,8 +5,10 @@ import io.coordkit.internal.SecretMasking;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Tcc;
+import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.BranchAdmins;
+import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The open branches in the databases of TCC participants: either the outside branches, or the others. Thread-safe. */
-public final class BranchSection implements Section {
-    public static final String RETRY = "retry";
+public final class BranchSection implements Section, StoredValues {
+    public static final String RETRY = Advice.RETRY;
 
     private static final List<String> STATES = List.of("attention");
 
@@ -32,11 +34,15 @@ public final class BranchSection implements Section {
         this.all = all;
     }
 
-    /** Returns a section for each kind of participant that runs in this process. */
-    static List<BranchSection> ofRunning(LiveParts parts) {
+    /** Returns the admins of the participants that run in this process. */
+    static List<BranchAdmin> runningAdmins(LiveParts parts) {
         List<Object> owners = new ArrayList<>(parts.all(BranchAdmins.class));
         parts.all(Tcc.class).forEach(tcc -> owners.add(tcc.admin()));
-        List<BranchAdmin> admins = BranchAdmins.of(owners);
+        return BranchAdmins.of(owners);
+    }
+
+    /** Returns a section for each kind of participant that these admins have. */
+    static List<BranchSection> of(List<BranchAdmin> admins) {
         return Stream.of(false, true)
                 .map(outside -> new BranchSection(outside, () -> admins))
                 .filter(BranchSection::hasTable)
@@ -56,6 +62,10 @@ public final class BranchSection implements Section {
 
     @Override
     public String name() {
+        return name(isOutside);
+    }
+
+    static String name(boolean isOutside) {
         return isOutside ? "outside" : "reservations";
     }
 
@@ -79,7 +89,7 @@ public final class BranchSection implements Section {
         return List.of(
                 SettleActions.stop(),
                 new Action(
-                        RETRY, "Retry", "Repeats the same call. If you have changed data, settle it instead.", false),
+                        RETRY, "Resume", "Repeats the same call. If you have changed data, settle it instead.", false),
                 SettleActions.tookEffect("A confirm or a cancel ends the branch. After a try, the log decides."),
                 SettleActions.noEffect("A confirm or a cancel is sent anew. A try ends the branch as cancelled."));
     }
@@ -136,6 +146,20 @@ public final class BranchSection implements Section {
     }
 
     @Override
+    public List<Value> values(String id) {
+        return stored(id).map(stored -> stored.values(id)).orElse(List.of());
+    }
+
+    @Override
+    public Optional<Expected> expectedResult(String id) {
+        return stored(id).flatMap(stored -> stored.expectedResult(id));
+    }
+
+    private Optional<StoredValues> stored(String id) {
+        return find(id).stream().findFirst().map(found -> (StoredValues) found.admin());
+    }
+
+    @Override
     public ActionResult act(ActionRequest order) {
         String id = order.key();
         String name = "Branch '" + SecretMasking.hide(id) + "' ";
@@ -159,7 +183,7 @@ public final class BranchSection implements Section {
         } catch (IllegalStateException e) {
             return new ActionResult(Kind.REFUSED, String.valueOf(e.getMessage()));
         }
-        if (order.action().equals(SettleActions.STOP)) {
+        if (order.action().equals(Advice.STOP)) {
             return new ActionResult(Kind.DONE, name + "is stopped. For the next steps, run: " + show);
         }
         return new ActionResult(
@@ -176,10 +200,10 @@ public final class BranchSection implements Section {
         String who = order.storedOperator();
         String why = order.storedReason();
         return switch (order.action()) {
-            case SettleActions.STOP -> admin.stop(id, revision, who, why);
+            case Advice.STOP -> admin.stop(id, revision, who, why);
             case RETRY -> admin.retry(id, revision, who, why);
-            case SettleActions.NO_EFFECT -> admin.settle(id, revision, false, who, why);
-            case SettleActions.TOOK_EFFECT ->
+            case Advice.NO_EFFECT -> admin.settle(id, revision, false, who, why);
+            case Advice.TOOK_EFFECT ->
                 order.result()
                         .map(result -> admin.settle(id, revision, result.toByteArray(), who, why))
                         .orElseGet(() -> admin.settle(id, revision, true, who, why));

@@ -1,7 +1,13 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.console.internal.Timeline.Bar;
+import io.coordkit.console.internal.Timeline.Lane;
+import io.coordkit.console.internal.Timeline.Mark;
+import io.coordkit.console.internal.Timeline.Tone;
 import io.coordkit.internal.Runbook;
 import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.spi.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,18 +19,33 @@ final class BranchViews {
 
     private BranchViews() {}
 
+    /** Whether the branch makes no call until an operator acts on it, so that work by hand is safe. */
+    static boolean isStopped(BranchDetails branch) {
+        return branch.state().equals("stopped") && !branch.canStop();
+    }
+
+    private static Object state(BranchDetails branch) {
+        return branch.state().equals("stopped") && !isStopped(branch)
+                ? new RewordedCell(branch.state(), "failed")
+                : branch.state();
+    }
+
+    private static String name(Operation call) {
+        return call.name().toLowerCase(Locale.ROOT);
+    }
+
     static SectionRow row(BranchDetails branch) {
         RowCells cells = new RowCells()
                 .put("id", branch.id())
                 .put("participant", branch.participant())
-                .put("state", branch.state())
-                .putIfPresent("call", branch.call().map(call -> call.name().toLowerCase(Locale.ROOT)))
+                .put("state", state(branch))
+                .putIfPresent("call", branch.call().map(BranchViews::name))
                 .put("deadline", branch.deadline());
         List<String> actions = Stream.of(
-                        Map.entry(SettleActions.STOP, branch.canStop()),
+                        Map.entry(Advice.STOP, branch.canStop()),
                         Map.entry(BranchSection.RETRY, branch.canRetry()),
-                        Map.entry(SettleActions.TOOK_EFFECT, branch.canSettle(true)),
-                        Map.entry(SettleActions.NO_EFFECT, branch.canSettle(false)))
+                        Map.entry(Advice.TOOK_EFFECT, branch.canSettle(true)),
+                        Map.entry(Advice.NO_EFFECT, branch.canSettle(false)))
                 .filter(Map.Entry::getValue)
                 .map(Map.Entry::getKey)
                 .toList();
@@ -45,14 +66,47 @@ final class BranchViews {
         return new ItemDetail(
                 row(branch),
                 facts.toMap(),
-                List.of(lines("history", "event", branch.history()), lines("what to do", "advice", branch.advice())),
-                branch.problem().isEmpty() ? null : Runbook.ofBranch(isOutside));
+                List.of(
+                        new ItemDetail.Part("history", List.of("event"), lines("event", branch.history())),
+                        new ItemDetail.Part(
+                                Advice.WHAT_TO_DO, List.of("advice"), lines("advice", branch.advice()), true)),
+                branch.problem().isEmpty() ? null : Runbook.ofBranch(isOutside),
+                // Only Coordkit creates these details.
+                new Guide(cause(branch), branch.lastError(), timeline(branch), ((Advice.Source) branch).advices()));
     }
 
-    private static ItemDetail.Part lines(String name, String column, List<String> lines) {
-        return new ItemDetail.Part(
-                name,
-                List.of(column),
-                lines.stream().map(line -> Map.<String, Object>of(column, line)).toList());
+    private static List<Map<String, Object>> lines(String column, List<String> lines) {
+        return lines.stream().map(line -> Map.<String, Object>of(column, line)).toList();
+    }
+
+    private static String cause(BranchDetails branch) {
+        String subject = "Branch of '" + branch.participant() + "'";
+        return branch.problem().isEmpty()
+                ? subject + " is " + branch.state()
+                        + (branch.lastError().isEmpty() || branch.call().isEmpty() ? "" : ", and its call has failed")
+                : subject + ": " + branch.problem();
+    }
+
+    private static Timeline timeline(BranchDetails branch) {
+        Tone current = isStopped(branch)
+                ? Tone.STOPPED
+                : branch.lastError().isEmpty() && branch.problem().isEmpty() ? Tone.RUNNING : Tone.FAILED;
+        Bar reserved = new Bar("try", Tone.DONE, 0);
+        Bar undecided = new Bar("confirm or cancel", Tone.OPEN, 1);
+        List<Bar> bars = branch.call()
+                .map(call -> call == Operation.TRY
+                        ? List.of(new Bar("try", current, 0), undecided)
+                        : List.of(reserved, new Bar(name(call), current, 1)))
+                .orElseGet(() -> switch (branch.state()) {
+                    case "confirmed" -> List.of(reserved, new Bar("confirm", Tone.DONE, 1));
+                    // A cancel can also come without a try.
+                    case "cancelled" -> List.of(new Bar("try", Tone.OPEN, 0), new Bar("cancel", Tone.UNDONE, 1));
+                    default -> List.of(reserved, undecided);
+                });
+        return new Timeline(
+                new Mark("Start", null),
+                new Mark("End", null),
+                List.of(new Lane(
+                        branch.participant(), branch.gid(), state(branch).toString(), "", bars)));
     }
 }

@@ -62,7 +62,7 @@ record IdSection(
                 .filter(row -> row.key().equals(key))
                 .findFirst()
                 .map(row ->
-                        new ItemDetail(row, Map.of(), List.of(), row.attention().isEmpty() ? null : Runbook.IDS));
+                        new ItemDetail(row, Map.of(), List.of(), row.attention().isEmpty() ? null : Runbook.IDS, null));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.coordkit.id.internal.IdViews;
 import io.coordkit.lock.LockClient;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
+import io.coordkit.txn.BranchAdmin;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,8 +23,9 @@ public final class LiveSections {
     public static List<Section> of(LiveParts parts) {
         List<Section> sections = new ArrayList<>();
         // Transactions
-        sections.addAll(TransactionSection.ofRunning(parts));
-        sections.addAll(BranchSection.ofRunning(parts));
+        List<BranchAdmin> participants = BranchSection.runningAdmins(parts);
+        sections.addAll(TransactionSection.ofRunning(parts, participants));
+        sections.addAll(BranchSection.of(participants));
 
         // Sagas and messages
         for (Sagas sagas : parts.all(Sagas.class)) {

@@ -95,14 +95,14 @@ public final class LockSection implements Section, AutoCloseable {
                 new Action(
                         RELEASE,
                         "Release",
-                        "The holder loses the lock at its next renewal, and is told who has released it and why. The"
-                                + " next client gets the lock only after that, or when the time left is over.",
+                        "The holder loses the lock within a third of its TTL, and is told who has released it and why."
+                                + " The next client gets the lock only after that, or when the time left is over.",
                         true),
                 new Action(
                         RELEASE_NOW,
                         "Release now",
-                        "The next client gets the lock at once. The holder continues to work until its next renewal."
-                                + " Until then, only fencing tokens protect the data.",
+                        "The next client gets the lock at once. The holder continues to work for up to a third of its"
+                                + " TTL. Until then, only fencing tokens protect the data.",
                         false));
     }
 
@@ -169,7 +169,7 @@ public final class LockSection implements Section, AutoCloseable {
                     ActionResult.Kind.CHANGED, subject + "has just been released by its holder. Look at it again");
         }
         String next = isImmediate
-                ? "It is free now, but the holder may continue to work until its next renewal"
+                ? "It is free now, but the holder may continue to work for a third of its TTL"
                 : "It is free " + whenFree;
         return new ActionResult(ActionResult.Kind.DONE, subject + "was taken from " + lock.who() + ". " + next);
     }

@@ -5,7 +5,9 @@ import io.coordkit.internal.LogText;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
+import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The messages of an outbox that are not delivered yet, and those that operators have skipped. Thread-safe. */
-public final class MessageSection implements Section {
-    public static final String RETRY = "retry";
+public final class MessageSection implements Section, StoredValues {
+    public static final String RETRY = Advice.RETRY;
     public static final String SKIP = "skip";
 
     private static final Logger log = LoggerFactory.getLogger(MessageSection.class);
@@ -99,6 +101,11 @@ public final class MessageSection implements Section {
     @Override
     public Optional<ItemDetail> show(String id) {
         return MessagePages.find(admin.get(), id).map(MessageViews::detail);
+    }
+
+    @Override
+    public List<Value> values(String id) {
+        return admin.get() instanceof StoredValues stored ? stored.values(id) : List.of();
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.console.internal.Timeline.Bar;
+import io.coordkit.console.internal.Timeline.Lane;
+import io.coordkit.console.internal.Timeline.Mark;
+import io.coordkit.console.internal.Timeline.Tone;
 import io.coordkit.internal.Runbook;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.outbox.OutboxAdmin.Backlog;
@@ -7,7 +11,7 @@ import io.coordkit.outbox.OutboxAdmin.Entry;
 import io.coordkit.outbox.OutboxAdmin.Skipped;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
 import io.coordkit.outbox.internal.StoppedMessages;
-import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -86,16 +90,8 @@ final class MessageViews {
         RowCells facts = new RowCells().put("created", message.created());
         if (message instanceof Waiting waiting) {
             facts.put("payload bytes", waiting.size());
-            if (!isStopped(waiting)) {
+            if (MessageAdvice.isRepeated(waiting)) {
                 facts.put(waiting.isBeingDelivered() ? "claimed until" : "next attempt", waiting.nextAttempt());
-            }
-            facts.put("what to do", advice(waiting));
-            if (isBlocked(waiting) && !isStopped(waiting)) {
-                facts.put("if it is too slow", "Raise coordkit.outbox.call-timeout at the sender")
-                        .put(
-                                "if the call never ends",
-                                "Restart the process in which the call runs, because a skip does not end the call."
-                                        + " That sender or receiver has a warning in its log");
             }
         } else if (message instanceof Skipped skipped) {
             facts.put("last error", SecretMasking.hide(skipped.lastError()))
@@ -107,20 +103,38 @@ final class MessageViews {
                 row(message),
                 facts.toMap(),
                 List.of(),
-                isBlocked(message) ? Runbook.MESSAGE : message instanceof Waiting ? Runbook.BACKLOG : null);
+                isBlocked(message) ? Runbook.MESSAGE : message instanceof Waiting ? Runbook.BACKLOG : null,
+                new Guide(
+                        cause(message),
+                        SecretMasking.hide(message.lastError()),
+                        timeline(message),
+                        MessageAdvice.of(message)));
     }
 
-    private static boolean isStopped(Waiting message) {
-        return message.nextAttempt().equals(StoppedMessages.NEXT_ATTEMPT);
-    }
-
-    private static String advice(Waiting message) {
-        if (isStopped(message)) {
-            return StoppedMessages.advice(message.id());
+    private static String cause(Entry message) {
+        if (message instanceof AttentionCause.Item item && !item.cause().isEmpty()) {
+            return item.cause();
         }
-        return isBlocked(message)
-                ? "Repair the destination, and the message is repeated by itself. If it can never be delivered, run: "
-                        + TxnCommands.message("skip", message.id(), "--reason TEXT")
-                : "Nothing, while a process delivers to this destination. Earlier messages of its key come first";
+        return "The message to '" + message.destination() + "' is "
+                + state(message).replace("delivering", "being delivered");
+    }
+
+    private static Timeline timeline(Entry message) {
+        Tone tone = switch (state(message)) {
+            case "skipped" -> Tone.UNDONE;
+            case "delivering" -> Tone.RUNNING;
+            case "blocked" -> Tone.FAILED;
+            default -> Tone.OPEN;
+        };
+        Lane lane = new Lane(
+                message.destination(),
+                Timeline.withFailures(message.key().map(key -> "key " + key).orElse(""), message.failures()),
+                state(message),
+                "",
+                List.of(new Bar("written", Tone.DONE, 0), new Bar("delivery", tone, 1, 3)));
+        return new Timeline(
+                new Mark("Written", message.created()),
+                message instanceof Skipped skipped ? new Mark("Skipped", skipped.skipped()) : Mark.NOW,
+                List.of(lane));
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.console.internal;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.Runbook;
+import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
@@ -26,10 +27,16 @@ public final class PreparedSection implements Section {
     /** Running coordinators end a branch within this time after its deadline or its decision. */
     private static final Duration OVERDUE = Duration.ofMinutes(1);
 
+    private static final String AT_ONCE = ". You can also end it now";
+
     private final List<TxnOperatorView> operatorViews;
 
     /** What the log says about a branch, and what follows from that. */
-    private record Verdict(String log, String advice, boolean needsOperator) {}
+    private record Verdict(String log, Advice advice, boolean needsOperator) {
+        Verdict(String log, String advice, String command, boolean needsOperator) {
+            this(log, Advice.of(Advice.Role.RECOMMENDED, "", advice).by(command), needsOperator);
+        }
+    }
 
     public PreparedSection(List<TxnOperatorView> operatorViews) {
         this.operatorViews = List.copyOf(operatorViews);
@@ -90,7 +97,8 @@ public final class PreparedSection implements Section {
                     new SectionRow(failure.getKey(), "", cells, List.of(), attention, null),
                     Map.of(),
                     List.of(),
-                    Runbook.PREPARED_BRANCH));
+                    Runbook.PREPARED_BRANCH,
+                    null));
         });
         all.sort(Comparator.comparing(detail -> position(detail.row())));
         all.addAll(branches);
@@ -111,7 +119,8 @@ public final class PreparedSection implements Section {
                     "not its log",
                     "It belongs to another log or database. Use the settings of the application with the log '"
                             + branch.otherLog() + "'. Only if that log is lost, compare the data, and add --commit or"
-                            + " --abort to: " + TxnCommands.end(branch.gid(), "--log-lost"),
+                            + " --abort to this command",
+                    TxnCommands.end(branch.gid(), "--log-lost"),
                     isOverdue);
         }
         Optional<TxnEntry> found = operatorView.log().find(branch.gid());
@@ -119,15 +128,18 @@ public final class PreparedSection implements Section {
             return branch.deadline().isAfter(now)
                     ? new Verdict(
                             "undecided",
-                            "Wait, because it can commit until its deadline. To abort it now, run: "
-                                    + TxnCommands.force(branch.gid(), false),
+                            "Wait, because it can commit until its deadline. You can also abort it now",
+                            TxnCommands.force(branch.gid(), false),
                             false)
                     : new Verdict(
-                            "undecided, too late to commit", advice(branch, "rolled back") + atOnce(branch), isOverdue);
+                            "undecided, too late to commit",
+                            advice(branch, "rolled back") + AT_ONCE,
+                            TxnCommands.end(branch.gid()),
+                            isOverdue);
         }
         TxnEntry entry = found.get();
         if (!entry.unreadable().isEmpty()) {
-            return new Verdict("unreadable", "See: " + TxnCommands.show(entry.gid()), true);
+            return new Verdict("unreadable", "Look at its transaction", TxnCommands.show(entry.gid()), true);
         }
         Optional<TxnEntry.Branch> committed =
                 branch.inCommit(entry, Objects.requireNonNullElse(branch.participant(), ""));
@@ -136,21 +148,19 @@ public final class PreparedSection implements Section {
                 .map(each -> " if it belongs to '" + each.participant() + "'")
                 .orElse("");
         String says = committed.isPresent() ? "commit" + condition : "roll back";
-        String command =
-                condition.isEmpty() ? atOnce(branch) : atOnce(branch, "--participant " + branch.branch() + "=NAME");
+        String command = condition.isEmpty()
+                ? TxnCommands.end(branch.gid())
+                : TxnCommands.end(branch.gid(), "--participant " + branch.branch() + "=NAME");
         // A participant asks for the outcome itself, even if the coordinator has given up.
         return entry.isMarked() && branch.participant() == null
-                ? new Verdict(says, "Its coordinator has given up" + command, true)
+                ? new Verdict(says, "Its coordinator has given up" + AT_ONCE, command, true)
                 : new Verdict(
                         says,
-                        advice(branch, committed.isPresent() ? "committed" + condition : "rolled back") + command,
+                        advice(branch, committed.isPresent() ? "committed" + condition : "rolled back") + AT_ONCE,
+                        command,
                         isOverdue
                                 || entry.isMarked()
                                 || entry.status().decided().plus(OVERDUE).isBefore(now));
-    }
-
-    private static String atOnce(Prepared branch, String... options) {
-        return ". To end it now, run: " + TxnCommands.end(branch.gid(), options);
     }
 
     private static String advice(Prepared branch, String end) {
@@ -166,7 +176,7 @@ public final class PreparedSection implements Section {
         cells.put("database", branch.database());
         cells.put("deadline", branch.deadline());
         cells.put("log says", verdict.log());
-        cells.put("what to do", verdict.advice());
+        cells.put("what to do", verdict.advice().line());
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("branch", branch.branch());
         Optional.ofNullable(branch.participant())
@@ -180,7 +190,12 @@ public final class PreparedSection implements Section {
                 new SectionRow(key, verdict.log(), cells, List.of(), attention, branch.deadline()),
                 facts,
                 List.of(),
-                Runbook.PREPARED_BRANCH);
+                Runbook.PREPARED_BRANCH,
+                new Guide(
+                        attention.isEmpty() ? "The branch is prepared, and keeps its locks" : attention,
+                        "",
+                        Timeline.NONE,
+                        List.of(verdict.advice())));
     }
 
     @Override

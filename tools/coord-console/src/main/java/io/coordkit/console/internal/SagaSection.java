@@ -6,7 +6,9 @@ import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
+import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
 import java.util.List;
@@ -16,18 +18,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The stored sagas, the earliest start first. Thread-safe. */
-public final class SagaSection implements Section {
-    public static final String RETRY = "retry";
+public final class SagaSection implements Section, StoredValues {
+    public static final String RETRY = Advice.RETRY;
     public static final String RETRY_CHECKED = "retry-checked";
     public static final String CANCEL = "cancel";
     public static final String ABANDON = "abandon";
+    public static final String SIGNAL = "signal";
+
+    /** Settles the unreadable value of a signal as having no effect. */
+    static final String DISCARD = "discard";
 
     /** The retry of a stopped saga. It is never done for many at once, because an operator may be doing their work. */
     static final String RESUME = "resume";
 
     /** The admin knows best why it refuses one of these. */
     private static final List<String> CHECKED_BY_ADMIN =
-            List.of(RETRY_CHECKED, SettleActions.STOP, SettleActions.TOOK_EFFECT, SettleActions.NO_EFFECT);
+            List.of(RETRY_CHECKED, Advice.STOP, Advice.TOOK_EFFECT, Advice.NO_EFFECT);
 
     private static final List<String> STATES = Stream.concat(
                     Stream.of("attention", "unfinished"),
@@ -78,14 +84,33 @@ public final class SagaSection implements Section {
     @Override
     public List<Action> actions() {
         return List.of(
-                new Action(RETRY, "Retry", "A process repeats the current action or compensation.", true),
+                new Action(
+                        RETRY,
+                        "Retry",
+                        "A process repeats the current action or compensation. After an overdue signal, it waits again.",
+                        true),
                 SettleActions.stop(),
                 new Action(RESUME, "Resume", "Repeats the stopped call. If you have done its work, settle it.", false),
-                SettleActions.tookEffect("The saga continues after the call that its details name."),
-                SettleActions.noEffect(
-                        "If the saga still needs the call that its details name, it repeats it with a new key."
-                                + " After a late success, this only says that no surplus effect remains."),
-                new Action(CANCEL, "Cancel the saga", "Aborts the saga. A process then compensates its steps.", false),
+                new Action(RETRY_CHECKED, "Ask again", "Sends the compensation to the participant once more.", false),
+                SettleActions.tookEffect("The saga continues after that call."),
+                SettleActions.noEffect("If the saga still needs that call, it repeats it with a new key."
+                        + " After a late success, this only says that no surplus effect remains."),
+                new Action(
+                        SIGNAL,
+                        "Send the signal",
+                        "The saga takes your value as if the application had sent it. This cannot be taken back.",
+                        false,
+                        true),
+                new Action(
+                        DISCARD,
+                        "Discard the value",
+                        "Deletes the signal's value. Unless the saga has aborted, it waits for the signal again.",
+                        false),
+                new Action(
+                        CANCEL,
+                        "Cancel the saga",
+                        "Aborts the saga. Unless it is stopped, a process then compensates its steps.",
+                        false),
                 new Action(
                         ABANDON,
                         "Abandon",
@@ -149,7 +174,7 @@ public final class SagaSection implements Section {
     public AttentionSummary attention() {
         if (!(admin.get() instanceof AttentionCause.Source source)) {
             return AttentionSummary.byReading(
-                    this::list, row -> "Saga '" + row.cells().get("name") + "' has stopped");
+                    this::list, row -> "Saga '" + row.cells().get("name") + "' needs attention");
         }
         return AttentionSummary.of(
                 source.causes(),
@@ -161,6 +186,16 @@ public final class SagaSection implements Section {
     @Override
     public Optional<ItemDetail> show(String id) {
         return admin.get().show(id).map(SagaViews::detail);
+    }
+
+    @Override
+    public List<Value> values(String id) {
+        return admin.get() instanceof StoredValues stored ? stored.values(id) : List.of();
+    }
+
+    @Override
+    public Optional<Expected> expectedResult(String id) {
+        return admin.get() instanceof StoredValues stored ? stored.expectedResult(id) : Optional.empty();
     }
 
     @Override
@@ -189,12 +224,18 @@ public final class SagaSection implements Section {
         }
         try {
             return switch (action) {
-                case SettleActions.STOP ->
+                case Advice.STOP ->
                     done(
                             sagas.stop(id, saga.revision(), who, why),
                             id,
                             "is stopped. To check and settle its call, see: " + TxnCommands.saga("show", id));
-                case SettleActions.TOOK_EFFECT, SettleActions.NO_EFFECT ->
+                case SIGNAL ->
+                    done(
+                            sagas.signal(id, order.seen(), value(order), who, why),
+                            id,
+                            "has the signal '" + saga.step().orElse("") + "'. To see how it continues, run: "
+                                    + TxnCommands.saga("show", id));
+                case Advice.TOOK_EFFECT, Advice.NO_EFFECT, DISCARD ->
                     done(
                             settle(sagas, order),
                             id,
@@ -203,12 +244,17 @@ public final class SagaSection implements Section {
                     done(
                             sagas.cancel(id, saga.revision(), who, why),
                             id,
-                            "is cancelled. A running process, or the next one that starts, compensates its steps");
+                            sagas.show(id).filter(SagaDetails::needsAttention).isPresent()
+                                    ? "is cancelled, but stays stopped. Nothing is compensated until you resume or settle its call. See: "
+                                            + TxnCommands.saga("show", id)
+                                    : "is cancelled. A running process, or the next one that starts, compensates its steps"
+                                            + SagaAdvice.afterCancel(saga));
                 case ABANDON ->
                     done(
                             sagas.abandon(id, saga.revision(), who, why),
                             id,
-                            "is abandoned. Nothing more is compensated, so repair the data by hand");
+                            "is abandoned. Nothing more is compensated, so repair the data by hand"
+                                    + SagaAdvice.afterAbandon(saga));
                 default ->
                     done(
                             sagas.retry(id, saga.revision(), who, why),
@@ -226,7 +272,13 @@ public final class SagaSection implements Section {
         String why = order.storedReason();
         return order.result().isPresent()
                 ? sagas.settle(order.key(), order.seen(), order.result().get().toByteArray(), who, why)
-                : sagas.settle(order.key(), order.seen(), order.action().equals(SettleActions.TOOK_EFFECT), who, why);
+                : sagas.settle(order.key(), order.seen(), order.action().equals(Advice.TOOK_EFFECT), who, why);
+    }
+
+    private static byte[] value(ActionRequest order) {
+        return order.result()
+                .orElseThrow(() -> new IllegalArgumentException("The signal needs a value, but none was given"))
+                .toByteArray();
     }
 
     private static String refusal(SagaDetails saga, String action) {
@@ -234,7 +286,12 @@ public final class SagaSection implements Section {
         if (saga.state().isFinished()) {
             return state + ", and cannot be changed";
         }
+        if (action.equals(RETRY) && saga.waitsFor().isPresent()) {
+            return "waits, and a retry ends no wait. See: " + TxnCommands.saga("show", saga.id());
+        }
         return switch (action) {
+            case SIGNAL -> "does not wait for a signal now. See: " + TxnCommands.saga("show", saga.id());
+            case DISCARD -> "has no unreadable signal";
             case RETRY, RESUME ->
                 saga.isRetrySafe()
                         ? state + ", and needs no retry"

@@ -5,6 +5,8 @@ import io.coordkit.internal.SecretMasking;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.AttentionCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +14,8 @@ import java.util.Map;
 
 /** Turns sagas into rows and details. Texts from steps lose their passwords here. */
 final class SagaViews {
-    static final List<String> COLUMNS = List.of("id", "name", "version", "state", "step", "age", "attempts");
+    static final List<String> COLUMNS =
+            List.of("id", "name", "version", "state", "step", "age", "attempts", "waits for", "until");
     static final List<String> OF_VERSIONS = List.of("name", "version", "open", "needing attention", "without process");
 
     private static final List<String> OF_STEPS = List.of("step", "state", "kind", "role", "participant");
@@ -25,13 +28,14 @@ final class SagaViews {
     }
 
     /** A saga that needs attention keeps its stored state, and so does its step. But no process works on them. */
-    private static Object state(SagaDetails saga, String stored) {
+    static Object state(SagaDetails saga, String stored) {
         if (!saga.needsAttention()) {
-            return stored;
+            return stored.equals("running") && SagaWaits.isHealthy(saga) ? new RewordedCell(stored, "waiting") : stored;
         }
+        String halt = SagaAdvice.isStopped(saga) ? "stopped" : SagaWaits.isOverdue(saga) ? "overdue" : "failed";
         return switch (stored) {
-            case "running" -> new RewordedCell(stored, "stopped");
-            case "compensating" -> new RewordedCell(stored, "stopped while compensating");
+            case "running", "waiting" -> new RewordedCell(stored, halt);
+            case "compensating" -> new RewordedCell(stored, halt + " while compensating");
             default -> stored;
         };
     }
@@ -44,8 +48,10 @@ final class SagaViews {
                 .put("state", state(saga, name(saga.state())))
                 .putIfPresent("step", saga.step())
                 .put("age", saga.age())
-                .put("attempts", saga.attempts());
-        String error = saga.lastError().isEmpty() ? "The saga has stopped" : SecretMasking.hide(saga.lastError());
+                .put("attempts", saga.attempts())
+                .putIfPresent("waits for", saga.waitsFor().map(wait -> wait.isForSignal() ? "signal" : "time"))
+                .putIfPresent("until", SagaWaits.until(saga));
+        String error = saga.lastError().isEmpty() ? "The saga needs attention" : SecretMasking.hide(saga.lastError());
         return new SectionRow(
                 saga.id(),
                 saga.revision(),
@@ -53,7 +59,10 @@ final class SagaViews {
                 actions(saga),
                 saga.needsAttention() ? error : "",
                 saga.attentionSince().or(saga::finished).orElse(saga.started()),
-                saga.stoppedCall().filter(call -> !call.isCompensation()).isPresent());
+                SagaWaits.takesSignal(saga)
+                        || saga.stoppedCall()
+                                .filter(call -> !call.isCompensation())
+                                .isPresent());
     }
 
     static SectionRow row(SagaAdmin.Version version) {
@@ -73,17 +82,23 @@ final class SagaViews {
     static List<String> actions(SagaDetails saga) {
         List<String> actions = new ArrayList<>();
         if (saga.stoppedCall().filter(call -> call.canSettle(true)).isPresent()) {
-            actions.add(SettleActions.TOOK_EFFECT);
+            actions.add(Advice.TOOK_EFFECT);
         }
         if (saga.stoppedCall().filter(call -> call.canSettle(false)).isPresent()) {
-            actions.add(SettleActions.NO_EFFECT);
+            actions.add(SagaWaits.isUnreadable(saga) ? SagaSection.DISCARD : Advice.NO_EFFECT);
+        }
+        if (SagaWaits.takesSignal(saga)) {
+            actions.add(SagaSection.SIGNAL);
         }
         if (!saga.state().isFinished()) {
             if (saga.isRetrySafe() && (saga.needsAttention() || saga.attempts() > 0)) {
                 actions.add(SagaAdvice.isStopped(saga) ? SagaSection.RESUME : SagaSection.RETRY);
             }
-            if (!saga.needsAttention() || SagaAdvice.mayResume(saga)) {
-                actions.add(SettleActions.STOP);
+            if (SagaAdvice.isRefusedByGuard(saga)) {
+                actions.add(SagaSection.RETRY_CHECKED);
+            }
+            if (!SagaAdvice.isStopped(saga) && SagaWaits.hasCall(saga)) {
+                actions.add(Advice.STOP);
             }
             if (saga.isCancellable()) {
                 actions.add(SagaSection.CANCEL);
@@ -103,11 +118,13 @@ final class SagaViews {
                 .put("reason", SecretMasking.hide(saga.reason()))
                 .put("last error", saga.needsAttention() ? "" : SecretMasking.hide(saga.lastError()))
                 .putIfPresent("stopped", saga.attentionSince())
-                .putIfPresent("next attempt", saga.nextAttempt())
+                .putIfPresent(
+                        "next attempt",
+                        saga.nextAttempt().filter(any -> saga.waitsFor().isEmpty()))
                 .put("process", saga.owner())
                 .put("trace id", saga.traceId())
                 .put("revision", saga.revision());
-        SagaAdvice.of(saga).forEach(facts::put);
+        boolean mayBeStuck = !saga.state().isFinished() && !SagaWaits.isHealthy(saga);
         return new ItemDetail(
                 row(saga),
                 facts.toMap(),
@@ -117,12 +134,27 @@ final class SagaViews {
                                 OF_STEPS,
                                 saga.steps().stream()
                                         .map(step -> step(saga, step))
-                                        .toList()),
+                                        .toList(),
+                                true),
                         new ItemDetail.Part(
                                 "changes",
                                 OF_CHANGES,
                                 saga.changes().stream().map(SagaViews::change).toList())),
-                saga.needsAttention() ? Runbook.SAGA : saga.state().isFinished() ? null : Runbook.UNFINISHED_SAGA);
+                saga.needsAttention() ? Runbook.SAGA : mayBeStuck ? Runbook.UNFINISHED_SAGA : null,
+                new Guide(
+                        cause(saga), SecretMasking.hide(saga.lastError()), SagaTimeline.of(saga), SagaAdvice.of(saga)));
+    }
+
+    private static String cause(SagaDetails saga) {
+        if (saga.needsAttention()) {
+            return saga instanceof AttentionCause.Item item ? item.cause() : "The saga needs attention";
+        }
+        if (SagaWaits.isHealthy(saga)) {
+            return SagaWaits.describe(saga);
+        }
+        return "The saga is " + name(saga.state())
+                + saga.step().map(step -> " at step '" + step + "'").orElse("")
+                + (saga.attempts() > 0 && !saga.state().isFinished() ? ", and repeats a call that has failed" : "");
     }
 
     private static Map<String, Object> step(SagaDetails saga, SagaDetails.Step step) {

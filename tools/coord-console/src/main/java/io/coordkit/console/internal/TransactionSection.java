@@ -1,8 +1,11 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnService;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
@@ -11,24 +14,35 @@ import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The decided transactions of TCC and two-phase commit, from one log or several. Thread-safe. */
-public final class TransactionSection implements Section {
-    public static final String RETRY = "retry";
+public final class TransactionSection implements Section, StoredValues {
+    public static final String RETRY = Advice.RETRY;
     public static final String FORCE_COMMIT = "force-commit";
     public static final String FORCE_ABORT = "force-abort";
 
+    private static final String FORCE_EFFECT =
+            "The coordinator makes no more calls, and no data is changed. This does not stop a participant from carrying out the decision.";
+
     private final TxnLogs logs;
     private final TxnActions actions;
+    private final Supplier<List<BranchAdmin>> participants;
 
-    /** Asks no log yet. Several views may have the same log. */
-    public TransactionSection(List<TxnOperatorView> operatorViews) {
+    /**
+     * Asks no log yet.
+     *
+     * @param operatorViews several may have the same log
+     * @param participants the tables of TCC participants that the tool can reach; asked at each use
+     */
+    public TransactionSection(List<TxnOperatorView> operatorViews, Supplier<List<BranchAdmin>> participants) {
         this.logs = new TxnLogs(operatorViews);
-        this.actions = new TxnActions(logs);
+        this.actions = new TxnActions(logs, participants);
+        this.participants = participants;
     }
 
     /** Returns the sections for transactions and prepared branches, as far as the application has coordinators. */
-    static List<Section> ofRunning(LiveParts parts) {
+    static List<Section> ofRunning(LiveParts parts, List<BranchAdmin> participants) {
         List<TxnService> services = new ArrayList<>(parts.all(Tcc.class));
         services.addAll(parts.all(TwoPhase.class));
         List<TxnOperatorView> operatorViews = new ArrayList<>();
@@ -37,14 +51,14 @@ public final class TransactionSection implements Section {
                 operatorViews.add(source.operatorView());
             }
         }
-        return of(operatorViews);
+        return of(operatorViews, () -> participants);
     }
 
     /** Returns the sections for transactions and prepared branches, as far as the views have something to show. */
-    public static List<Section> of(List<TxnOperatorView> operatorViews) {
+    public static List<Section> of(List<TxnOperatorView> operatorViews, Supplier<List<BranchAdmin>> participants) {
         List<Section> sections = new ArrayList<>();
         if (!operatorViews.isEmpty()) {
-            sections.add(new TransactionSection(operatorViews));
+            sections.add(new TransactionSection(operatorViews, participants));
         }
         if (operatorViews.stream().anyMatch(operatorView -> operatorView.databases() != null)) {
             sections.add(new PreparedSection(operatorViews));
@@ -80,18 +94,8 @@ public final class TransactionSection implements Section {
     public List<Action> actions() {
         return List.of(
                 new Action(RETRY, "Retry", "A coordinator tells the participants the decision again.", true),
-                new Action(
-                        FORCE_COMMIT,
-                        "End as committed",
-                        "Stops the calls, and changes no data. Open branches stay unconfirmed until their participants"
-                                + " ask for the decision, or you complete them by hand.",
-                        false),
-                new Action(
-                        FORCE_ABORT,
-                        "End as aborted",
-                        "Stops the calls, and changes no data. Open branches keep their reservations until their"
-                                + " participants ask for the decision, or you cancel them by hand.",
-                        false));
+                new Action(FORCE_COMMIT, "End as committed", FORCE_EFFECT, false),
+                new Action(FORCE_ABORT, "End as aborted", FORCE_EFFECT, false));
     }
 
     @Override
@@ -118,7 +122,7 @@ public final class TransactionSection implements Section {
             return committedAlone(gid);
         }
         ItemDetail detail =
-                TxnViews.detail(found.get(0).operatorView(), found.get(0).entry());
+                TxnViews.detail(found.get(0).operatorView(), found.get(0).entry(), participants);
         if (found.size() > 1) {
             detail.facts()
                     .put(
@@ -133,13 +137,24 @@ public final class TransactionSection implements Section {
             XaAccess databases = operatorView.databases();
             Optional<ItemDetail> detail = Optional.ofNullable(databases)
                     .flatMap(known -> known.committedAlone(gid))
-                    .map(status -> TxnViews.detail(operatorView, TxnEntry.of(status, "")));
+                    .map(status -> TxnViews.detail(operatorView, TxnEntry.of(status, ""), participants));
             if (detail.isPresent()) {
                 detail.get().facts().put("coordinator", "its database alone");
                 return detail;
             }
         }
         return Optional.empty();
+    }
+
+    /** The log keeps the requests. The results of tries are stored at the participants. */
+    @Override
+    public List<Value> values(String gid) {
+        return logs.find(TxnNames.gid(gid)).stream()
+                .limit(1)
+                .filter(found -> found.entry().unreadable().isEmpty())
+                .flatMap(found -> found.operatorView().log().branches(gid).stream())
+                .map(branch -> new Value("request of " + TxnViews.label(TxnEntry.Branch.of(branch)), branch.payload()))
+                .toList();
     }
 
     @Override

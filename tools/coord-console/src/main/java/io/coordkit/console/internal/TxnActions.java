@@ -4,8 +4,10 @@ import io.coordkit.console.internal.ActionResult.Kind;
 import io.coordkit.console.internal.TxnLogs.Found;
 import io.coordkit.internal.LogText;
 import io.coordkit.internal.SecretMasking;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
@@ -16,12 +18,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Retries and ends transactions. No action changes a decision or deletes an entry. Thread-safe. */
-record TxnActions(TxnLogs logs) {
+record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
     static final String BY_HAND = "ended by hand: ";
 
     private static final Logger log = LoggerFactory.getLogger(TxnActions.class);
@@ -77,7 +80,7 @@ record TxnActions(TxnLogs logs) {
         return results;
     }
 
-    private static Optional<ActionResult> whyNoRetry(ActionRequest order, Optional<Found> found) {
+    private Optional<ActionResult> whyNoRetry(ActionRequest order, Optional<Found> found) {
         if (found.isEmpty()) {
             return Optional.of(notFound(order.key()));
         }
@@ -87,7 +90,7 @@ record TxnActions(TxnLogs logs) {
         }
         return TxnViews.actions(entry).contains(TransactionSection.RETRY)
                 ? Optional.empty()
-                : Optional.of(refused(entry, entry.needsOperator() ? "cannot be retried" : "needs no retry"));
+                : Optional.of(refused(found.get(), entry.needsOperator() ? "cannot be retried" : "needs no retry"));
     }
 
     ActionResult force(ActionRequest order, boolean commit) {
@@ -109,7 +112,11 @@ record TxnActions(TxnLogs logs) {
             return decidedOtherwise(entry.status());
         }
         if (TxnViews.actions(entry).isEmpty()) {
-            return refused(entry, "was not changed");
+            return refused(found, "was not changed");
+        }
+        TxnBranches branches = branches(found);
+        if (!branches.toSettle().isEmpty()) {
+            return result(Kind.REFUSED, gid, OpenBranch.refusal(branches.toSettle(), commit));
         }
         String open = open(found);
         if (!found.operatorView().log().finish(entry, BY_HAND + signature + "; open: " + open)) {
@@ -117,11 +124,16 @@ record TxnActions(TxnLogs logs) {
         }
         found.operatorView().owners().forEach(owner -> owner.stop(gid));
         log.warn("Transaction {}: ended by hand, {}; open: {}", gid, signature, LogText.line(open));
+        String warning = new TxnAdvice(branches).stillOpen();
         return result(
                 Kind.DONE,
                 gid,
-                "is ended by hand as " + (commit ? "committed" : "aborted")
-                        + ". No data was changed. Participants that ask are still told the decision");
+                "is ended by hand as " + (commit ? "committed" : "aborted") + ". No data was changed"
+                        + (warning.isEmpty() ? "" : ". " + warning + ". See: " + TxnCommands.show(gid)));
+    }
+
+    private TxnBranches branches(Found found) {
+        return TxnBranches.read(found.operatorView(), found.entry(), participants);
     }
 
     /** Keeps the last errors, because the new note replaces the one that has them. */
@@ -153,7 +165,9 @@ record TxnActions(TxnLogs logs) {
         }
         log.warn("Transaction {}: aborted before its decision, {}", gid, signature);
         return result(
-                Kind.DONE, gid, "was not in the log, and is now aborted. If you expected it there, check its spelling");
+                Kind.DONE,
+                gid,
+                "was not in the log, and is now aborted. Its participants undo their branches by themselves, so undo nothing by hand. If you expected it there, check its spelling");
     }
 
     private static ActionResult decidedOtherwise(TxnStatus status) {
@@ -167,12 +181,17 @@ record TxnActions(TxnLogs logs) {
                                 : ". To end it as decided, run: " + TxnCommands.force(status.gid(), commit)));
     }
 
-    private static ActionResult refused(TxnEntry entry, String what) {
+    private ActionResult refused(Found found, String what) {
+        TxnEntry entry = found.entry();
         return result(
                 Kind.REFUSED,
                 entry.gid(),
                 "is " + TxnViews.name(entry.status().state()) + ", and " + what
-                        + (entry.needsOperator() ? ". " + TxnViews.advice(entry) : ""));
+                        + new TxnAdvice(branches(found))
+                                .recommended()
+                                .filter(any -> entry.needsOperator())
+                                .map(advice -> ". " + advice.line())
+                                .orElse(""));
     }
 
     private static ActionResult notFound(String gid) {

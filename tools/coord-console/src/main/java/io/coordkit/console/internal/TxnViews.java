@@ -2,11 +2,10 @@ package io.coordkit.console.internal;
 
 import io.coordkit.internal.Runbook;
 import io.coordkit.internal.SecretMasking;
+import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.LogAccess;
-import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Turns the entries of a log into rows and details. Texts from participants lose their passwords here. */
@@ -65,7 +65,7 @@ final class TxnViews {
     }
 
     /** Whether the entry only reports a branch that has ended against its decision. No participant can complete it. */
-    private static boolean isReport(TxnEntry entry) {
+    static boolean isReport(TxnEntry entry) {
         return entry.branches().stream().anyMatch(branch -> branch.participant().equals(TxnEntry.OPERATOR));
     }
 
@@ -104,7 +104,7 @@ final class TxnViews {
                 .findFirst();
     }
 
-    static ItemDetail detail(TxnOperatorView operatorView, TxnEntry entry) {
+    static ItemDetail detail(TxnOperatorView operatorView, TxnEntry entry, Supplier<List<BranchAdmin>> participants) {
         Instant now = operatorView.log().now();
         TxnStatus status = entry.status();
         Optional<TxnOperatorView.Progress> progress = progress(operatorView, entry);
@@ -120,21 +120,15 @@ final class TxnViews {
         put(facts, "coordinator", entry.coordinator());
         put(facts, "trace id", trace.isEmpty() ? "" : trace.split("-", -1)[1]);
         facts.put("version", entry.version());
-        put(facts, "what to do", advice(entry));
-        if (actions(entry).contains(TransactionSection.RETRY)) {
-            facts.put(
-                    "last resort",
-                    "If the participant is lost for ever, do its work by hand. Then run: "
-                            + TxnCommands.force(entry.gid(), status.state().isCommit()));
-        }
         List<Map<String, Object>> branches = entry.branches().stream()
                 .map(branch -> branch(entry, branch, progress, now))
                 .toList();
         return new ItemDetail(
                 row(entry, now),
                 facts,
-                List.of(new ItemDetail.Part("branches", progress.isPresent() ? LIVE : STORED, branches)),
-                status.state().isFinished() ? null : runbook(entry));
+                List.of(new ItemDetail.Part("branches", progress.isPresent() ? LIVE : STORED, branches, true)),
+                status.state().isFinished() ? null : runbook(entry),
+                TxnGuide.of(TxnBranches.read(operatorView, entry, participants), progress));
     }
 
     private static Runbook runbook(TxnEntry entry) {
@@ -168,43 +162,6 @@ final class TxnViews {
             }
         }
         return cells;
-    }
-
-    static String advice(TxnEntry entry) {
-        TxnState state = entry.status().state();
-        if (state.isFinished()) {
-            return "";
-        }
-        if (!entry.unreadable().isEmpty()) {
-            return "Start a coordinator of the version that wrote it, and use coordctl of that version. If the entry"
-                    + " is damaged, restore its row from a backup";
-        }
-        if (isReport(entry)) {
-            return "Correct the data by hand, then run: " + TxnCommands.force(entry.gid(), state.isCommit());
-        }
-        if (entry.isMarked()) {
-            return afterGivingUp(entry);
-        }
-        return entry.coordinator().equals(LogAccess.NOBODY)
-                ? "It was retried, and waits for a coordinator. Make sure that one with its participants is running"
-                : "Nothing, while a coordinator is running. Otherwise start one with its participants";
-    }
-
-    /** A retry cannot end a refused call. It could even hide a heuristic outcome that its database has forgotten. */
-    private static String afterGivingUp(TxnEntry entry) {
-        String note = entry.status().note();
-        String retry = TxnCommands.retry(entry.gid());
-        String force = TxnCommands.force(entry.gid(), entry.status().state().isCommit());
-        if (note.contains(Code.HEURISTIC + ": ")) {
-            return entry.facts().kind().equals("tcc") || note.contains(" needs attention: ")
-                    ? "Settle the branch at its participant, as its refusal says. Then run: " + retry
-                    : "Make the data of the refusing branch fit the decision by hand. Then run: " + force;
-        }
-        if (note.contains(Code.WRONG_STATE + ": ")) {
-            return "If the participant's address is wrong, correct it and retry. Otherwise make the data of the"
-                    + " refusing branch fit the decision by hand. Then run: " + force;
-        }
-        return "Repair the participant, or register it if the coordinator does not know it. Then run: " + retry;
     }
 
     private static void put(Map<String, Object> values, String name, String text) {

@@ -1,7 +1,9 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.txn.spi.BranchCall;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -54,6 +56,16 @@ public final class BranchTurns {
             inUse.remove(branch);
             ended.countDown();
         }
+    }
+
+    /** As {@link #run}, for several branches. Returns empty at once if one of them is in use. */
+    public <T> Optional<T> runIfFree(List<BranchCall> calls, Supplier<T> work) {
+        if (!needed || calls.isEmpty()) {
+            return Optional.of(work.get());
+        }
+        BranchCall first = calls.get(0);
+        return run(first.gid(), first.branch(), Duration.ZERO, () -> runIfFree(calls.subList(1, calls.size()), work))
+                .orElse(Optional.empty());
     }
 
     private boolean take(Branch branch, CountDownLatch mine, Duration maxWait) {

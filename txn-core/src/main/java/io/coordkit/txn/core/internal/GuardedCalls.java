@@ -10,6 +10,8 @@ import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -101,6 +103,11 @@ public final class GuardedCalls {
                         new ParticipantBusyException(call + ": an earlier call of this branch is still running", null));
     }
 
+    /** Whether a call is being repeated because the database has rolled it back. */
+    public boolean isRepeating() {
+        return rolledBack.isLocked();
+    }
+
     private <T> T repeat(Object call, Statements.Call<T> work) {
         AtomicInteger attempts = new AtomicInteger();
         try {
@@ -115,8 +122,10 @@ public final class GuardedCalls {
                             + " transaction, give the participant a pool of its own",
                     e);
         } catch (RuntimeException | SQLException e) {
-            String failed = call + " failed at attempt " + attempts + ": " + e;
-            throw SqlErrors.isContention(e) ? new ParticipantBusyException(failed, e) : new TxnException(failed, e);
+            String failed = call + " failed at attempt " + attempts;
+            throw SqlErrors.isContention(e)
+                    ? new ParticipantBusyException(failed + ": " + FailureText.of(e), e)
+                    : new CallFailedException(failed, e);
         }
     }
 

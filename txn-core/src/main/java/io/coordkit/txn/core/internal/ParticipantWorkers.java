@@ -19,20 +19,26 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
- * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and takes no
+ * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and keeps no
  * thread. Thread-safe.
  */
 public final class ParticipantWorkers {
     public static final int DEFAULT_THREADS = ParticipantSetting.THREADS.byDefault();
     private static final Duration OUTSIDE_REPEAT_WAIT = Duration.ofSeconds(2);
+
+    /** A share of its own, because the hanging calls may fill theirs. */
+    private static final String OVERTAKING = "overtaking";
 
     private final Supplier<SharedPool> opener;
     private final Supplier<ConnectionBudget> budget;
@@ -47,6 +53,7 @@ public final class ParticipantWorkers {
     private final Map<Integer, SharedPool> threads = new HashMap<>();
 
     private boolean isClosed;
+    private volatile @Nullable ConfirmGroups confirmGroups;
 
     /**
      * @param opener runs at the first call, because the size of a connection pool is unknown before the start
@@ -79,6 +86,11 @@ public final class ParticipantWorkers {
         return pool;
     }
 
+    /** Lets first attempts of confirms share a transaction if they wait at the same time. */
+    public void groupConfirms(SharedConfirms confirms) {
+        confirmGroups = new ConfirmGroups(confirms, task -> threads(0).execute(Operation.CONFIRM, task));
+    }
+
     /** The gate of all calls except the application's own tries. */
     public WorkGate served() {
         return served;
@@ -95,29 +107,47 @@ public final class ParticipantWorkers {
 
     /** Runs the work for a call on one of the threads. Cancelling the result leaves the call's turn to its repeat. */
     public CompletableFuture<TryReply> submit(WorkGate gate, QueuedCall call, Supplier<TryReply> work) {
+        return submit(gate, call, work, () -> false);
+    }
+
+    /**
+     * As above, for a call that may hang in an outside service.
+     *
+     * @param isOvertaken says whether a repeat must run although this call still does. It may ask the database
+     */
+    public CompletableFuture<TryReply> submit(
+            WorkGate gate, QueuedCall call, Supplier<TryReply> work, BooleanSupplier isOvertaken) {
         WorkGate.Pass pass = gate.tryEnter().orElse(null);
         if (pass == null) {
             return CompletableFuture.failedFuture(call.closed());
         }
-        Job job = new Job(call, pass, work);
+        Job job = new Job(call, pass, work, isOvertaken);
         Job same = jobs.putIfAbsent(call.key(), job);
         if (same != null) {
             pass.close();
-            return answerOf(same);
+            Nesting nesting = Nesting.current();
+            return answerOf(same, () -> nesting.call(() -> submit(gate, call, work, isOvertaken)));
         }
         Job undone = call.undoes().map(jobs::get).orElse(null);
         if (undone != null && !undone.end(undone::cancelled) && callsLockTheirRow) {
             var unused = undone.answer.whenComplete((reply, failure) -> job.enqueue());
-        } else {
+        } else if (!joinsGroup(job)) {
             job.enqueue();
         }
         return job.answer.copy();
     }
 
+    /** A nested call stays alone, because the calls of its group might wait for the place of its caller. */
+    private boolean joinsGroup(Job job) {
+        ConfirmGroups groups = confirmGroups;
+        return groups != null && job.depth == 0 && job.call.isFirstConfirm() && groups.offer(job);
+    }
+
     /** Nothing limits the time of an outside call, so its repeat must not keep the coordinator's permit for long. */
-    private CompletableFuture<TryReply> answerOf(Job earlier) {
+    private CompletableFuture<TryReply> answerOf(Job earlier, Supplier<CompletableFuture<TryReply>> repeat) {
         CompletableFuture<TryReply> answer = earlier.answer.copy();
         if (!callsLockTheirRow) {
+            threads(0).execute(OVERTAKING, () -> overtake(earlier, repeat, answer), OUTSIDE_REPEAT_WAIT, () -> {});
             threads(0)
                     .after(
                             OUTSIDE_REPEAT_WAIT,
@@ -127,22 +157,44 @@ public final class ParticipantWorkers {
         return answer;
     }
 
-    private final class Job {
+    private void overtake(
+            Job earlier, Supplier<CompletableFuture<TryReply>> repeat, CompletableFuture<TryReply> answer) {
+        if (!earlier.answer.isDone() && earlier.isOvertaken.getAsBoolean()) {
+            jobs.remove(earlier.call.key(), earlier);
+            var unused = repeat.get().whenComplete((reply, failure) -> {
+                if (failure == null) {
+                    answer.complete(reply);
+                } else {
+                    answer.completeExceptionally(failure);
+                }
+            });
+        }
+    }
+
+    private final class Job implements ConfirmGroups.Member {
         private final QueuedCall call;
         private final WorkGate.Pass pass;
         private final Supplier<TryReply> work;
+        private final BooleanSupplier isOvertaken;
         private final CompletableFuture<TryReply> answer = new CompletableFuture<>();
         private final AtomicBoolean hasBegun = new AtomicBoolean();
         private final int depth = Nesting.current().depth();
         private final long arrived = System.nanoTime();
 
-        Job(QueuedCall call, WorkGate.Pass pass, Supplier<TryReply> work) {
+        Job(QueuedCall call, WorkGate.Pass pass, Supplier<TryReply> work, BooleanSupplier isOvertaken) {
+            this.isOvertaken = isOvertaken;
             this.call = call;
             this.pass = pass;
             this.work = work;
         }
 
-        void enqueue() {
+        @Override
+        public BranchCall branchCall() {
+            return (BranchCall) call.call();
+        }
+
+        @Override
+        public void enqueue() {
             CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
             var unused = hasTurn.whenComplete((mayRun, closed) -> {
                 if (closed == null && mayRun) {
@@ -154,15 +206,31 @@ public final class ParticipantWorkers {
             call.enqueue(threads(depth), call.kind(), hasTurn);
         }
 
-        private void runInBudget() {
+        @Override
+        public void runInBudget() {
             if (hasBegun.get()) {
                 return;
             }
-            BudgetShare share = shares.computeIfAbsent(List.of(call.kind(), depth), any -> BudgetShare.forSteps());
-            try (BudgetPlace place =
-                    budget.get().take(share, depth, this::mayWait).orElse(null)) {
+            try (BudgetPlace place = awaitPlace().orElse(null)) {
                 end(() -> place == null ? refuse(pass.isExpired()) : place.run(this::run));
             }
+        }
+
+        @Override
+        public boolean lendsPlaceTo(BooleanSupplier group) {
+            try (BudgetPlace place = awaitPlace().orElse(null)) {
+                return place != null && !pass.isExpired() && place.run(() -> pass.runPart(group::getAsBoolean));
+            }
+        }
+
+        @Override
+        public void acknowledge() {
+            end(() -> TryReply.of(new BranchReply.Done()));
+        }
+
+        private Optional<BudgetPlace> awaitPlace() {
+            BudgetShare share = shares.computeIfAbsent(List.of(call.kind(), depth), any -> BudgetShare.forSteps());
+            return budget.get().take(share, depth, this::mayWait);
         }
 
         private boolean mayWait() {
@@ -206,7 +274,7 @@ public final class ParticipantWorkers {
                         try (pass) {
                             return way.get();
                         } finally {
-                            jobs.remove(call.key());
+                            jobs.remove(call.key(), this);
                         }
                     },
                     Runnable::run);

@@ -4,8 +4,10 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.spi.TxnRecord;
 import io.coordkit.txn.spi.UnreadableEntryException;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +58,11 @@ public record PlainLogAccess(TxnLog log) implements LogAccess {
         } catch (UnreadableEntryException e) {
             return TxnEntry.of(status, String.valueOf(e.getMessage()));
         }
+    }
+
+    @Override
+    public List<TxnBranch> branches(String gid) {
+        return log.find(gid).map(TxnRecord::branches).orElse(List.of());
     }
 
     @Override

@@ -114,6 +114,11 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
         }
     }
 
+    /** After a takeover, attempts count from 1 again. */
+    boolean isFirstConfirm() {
+        return kind == Operation.CONFIRM && call instanceof BranchCall branch && branch.epoch() == 1;
+    }
+
     TxnException closed() {
         return new TxnException(call + ": the participant is closed", null);
     }

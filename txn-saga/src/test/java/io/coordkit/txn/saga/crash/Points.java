@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The first thread that reaches the point of its saga leaves a file, and stops. So one kill hits many sagas, each at
  * another point. Thread-safe.
  */
-final class Points {
+final class Points implements WatchedCommits.Watcher {
     /** The commits between a failed call and its repeat are no points, because they depend on timing. */
     private static final String FAILED = "failed";
 
@@ -52,7 +52,8 @@ final class Points {
         return between(saga, name, call);
     }
 
-    <T extends @Nullable Object> T commit(String saga, Callable<T> commit) throws Exception {
+    @Override
+    public <T extends @Nullable Object> T commit(String saga, Callable<T> commit) throws Exception {
         Position now = positions.merge(
                 saga, new Position("start", 1), (last, first) -> new Position(last.call(), last.commits() + 1));
         return between(saga, now.call() + ".commit" + now.commits(), commit);

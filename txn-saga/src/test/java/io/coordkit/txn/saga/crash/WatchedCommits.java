@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the {@link Points} of each commit that has written the id of a saga. One object watches one connection. */
+/** Reports each commit that has written the id of a saga. One object watches one connection. */
 final class WatchedCommits {
     /** Leaves out the write that only renews the ownership. It depends on timing, and changes no progress. */
     private static final Pattern WRITE = Pattern.compile("INSERT INTO|UPDATE .+ SET (?!epoch = \\? WHERE)");
@@ -21,19 +21,24 @@ final class WatchedCommits {
     private static final Pattern SAGA_ID = Pattern.compile("\\w+/[A-Z]{4}/[A-Z]+/.*");
 
     private final Connection connection;
-    private final Points points;
+    private final Watcher watcher;
     private @Nullable String uncommitted;
 
-    private WatchedCommits(Connection connection, Points points) {
+    private WatchedCommits(Connection connection, Watcher watcher) {
         this.connection = connection;
-        this.points = points;
+        this.watcher = watcher;
     }
 
-    static DataSource in(DataSource source, Points points) {
+    /** Runs the commits, and may stop before or after each one. */
+    interface Watcher {
+        <T extends @Nullable Object> T commit(String saga, Callable<T> commit) throws Exception;
+    }
+
+    static DataSource in(DataSource source, Watcher watcher) {
         return proxy(DataSource.class, (self, method, arguments) -> {
             Object result = invoke(source, method, arguments);
             return result instanceof Connection opened
-                    ? proxy(Connection.class, new WatchedCommits(opened, points)::onConnection)
+                    ? proxy(Connection.class, new WatchedCommits(opened, watcher)::onConnection)
                     : result;
         });
     }
@@ -43,7 +48,7 @@ final class WatchedCommits {
         String saga = uncommitted;
         if (saga != null && method.getName().matches("commit|rollback") && method.getParameterCount() == 0) {
             uncommitted = null;
-            return method.getName().equals("commit") ? points.commit(saga, call) : call.call();
+            return method.getName().equals("commit") ? watcher.commit(saga, call) : call.call();
         }
         if (method.getName().equals("prepareStatement")
                 && WRITE.matcher((String) arguments[0]).find()) {
@@ -63,7 +68,7 @@ final class WatchedCommits {
             String saga = about.get();
             if (saga != null && method.getName().startsWith("execute")) {
                 if (connection.getAutoCommit()) {
-                    return points.commit(saga, () -> invoke(write, method, arguments));
+                    return watcher.commit(saga, () -> invoke(write, method, arguments));
                 }
                 uncommitted = saga;
             }

@@ -4,6 +4,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.TransactionRules.Effect;
 import io.coordkit.sql.SqlErrors;
+import io.coordkit.txn.internal.FailureText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -74,7 +75,7 @@ public final class CommitBlocker {
     }
 
     /** Whether a statement has failed, although the code may have caught that. */
-    boolean hasSeenFailure() {
+    public boolean hasSeenFailure() {
         return failure != null;
     }
 
@@ -193,7 +194,8 @@ public final class CommitBlocker {
         SQLException cause = failure == null ? refusal : failure;
         return new SQLTransactionRollbackException(
                 "Transaction '" + gid + "' can only be rolled back, because a statement in it has failed: "
-                        + cause.getMessage() + ". To continue after a failure on PostgreSQL, set a savepoint before the"
+                        + FailureText.of(cause)
+                        + ". To continue after a failure on PostgreSQL, set a savepoint before the"
                         + " statement, and return to it",
                 SqlErrors.isContention(cause) ? ROLLED_BACK : ABORTED,
                 cause);

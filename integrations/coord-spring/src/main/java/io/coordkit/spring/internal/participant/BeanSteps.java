@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 
 /** The steps of a bean with {@link Participant}, which run in transactions of Spring. Thread-safe if the bean is. */
-final class BeanSteps implements TccSteps<Object, Object>, ApplicationFramework.Source {
+class BeanSteps implements TccSteps<Object, Object>, ApplicationFramework.Source {
     private final StepMethod onTry;
     private final StepMethod onConfirm;
     private final StepMethod onCancel;
@@ -47,16 +47,20 @@ final class BeanSteps implements TccSteps<Object, Object>, ApplicationFramework.
                         + ". Write the request first, and then the result if you need it");
             }
         }
+        requireVoid(end);
+    }
+
+    static void requireVoid(StepMethod end) {
         if (!DefaultCodecs.isNone(end.returned())) {
             throw end.mistake("returns a value, which nobody would get. Make it void. If it fails, let it throw");
         }
     }
 
-    ResolvableType request() {
+    final ResolvableType request() {
         return onTry.values().get(0);
     }
 
-    ResolvableType result() {
+    final ResolvableType result() {
         return onTry.returned();
     }
 

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartOpener;
+import io.coordkit.spring.OnConfirmList;
 import io.coordkit.spring.Participant;
 import io.coordkit.spring.internal.ManagedTransactions;
 import io.coordkit.txn.ParticipantSteps;
@@ -45,7 +46,9 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
             steps = checked(bean, generic);
             type = type(generic.getGeneric(0), generic.getGeneric(1));
         } else {
-            BeanSteps methods = new BeanSteps(bean, transactions);
+            BeanSteps methods = StepMethod.annotated(bean, OnConfirmList.class).isEmpty()
+                    ? new BeanSteps(bean, transactions)
+                    : new BeanListSteps(bean, transactions);
             steps = methods;
             type = type(methods.request(), methods.result());
         }

@@ -34,7 +34,7 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** One of the three methods of a {@link Participant}. It is called through the bean's proxy. Immutable. */
+/** One of the steps of a {@link Participant}. It is called through the bean's proxy. Immutable. */
 final class StepMethod {
     private static final Set<Integer> LEAVING = Set.of(
             TransactionDefinition.PROPAGATION_REQUIRES_NEW,
@@ -52,9 +52,8 @@ final class StepMethod {
     /** @throws ConfigurationException unless the bean has exactly one such method, which can run in a transaction */
     StepMethod(Object bean, Class<? extends Annotation> annotation) {
         this.bean = bean;
-        this.type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
-        Set<Method> found = MethodIntrospector.selectMethods(
-                type, (ReflectionUtils.MethodFilter) method -> AnnotatedElementUtils.hasAnnotation(method, annotation));
+        this.type = typeOf(bean);
+        Set<Method> found = annotated(bean, annotation);
         if (found.isEmpty() && bean instanceof OutsideSteps) {
             throw new ConfigurationException(
                     "The participant " + type.getName()
@@ -69,6 +68,15 @@ final class StepMethod {
         this.shown = "@" + annotation.getSimpleName() + " method " + type.getName() + "." + declared.getName();
         this.invocable = onProxy();
         requireTransactionsThread();
+    }
+
+    private static Class<?> typeOf(Object bean) {
+        return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+    }
+
+    static Set<Method> annotated(Object bean, Class<? extends Annotation> annotation) {
+        return MethodIntrospector.selectMethods(typeOf(bean), (ReflectionUtils.MethodFilter)
+                method -> AnnotatedElementUtils.hasAnnotation(method, annotation));
     }
 
     private Method onProxy() {
@@ -135,6 +143,16 @@ final class StepMethod {
                         ? step.call()
                         : parameter == StepContext.class ? step : next.next())
                 .toArray();
+        return invokeWith(arguments);
+    }
+
+    int parameterCount() {
+        return declared.getParameterCount();
+    }
+
+    /** @param arguments one for each parameter */
+    @Nullable
+    Object invokeWith(Object... arguments) throws SQLException {
         try {
             return invocable.invoke(bean, arguments);
         } catch (IllegalAccessException e) {

@@ -1,7 +1,6 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.SectionPage;
 import io.coordkit.console.internal.SectionQuery;
@@ -63,13 +62,20 @@ public final class ConsoleHandler {
                 return PageFiles.get(request.path());
             }
             RequestChecks.requireOwnPage(request);
-            return ConsoleResponse.json(200, data(request, RequestChecks.parameters(request)));
+            Map<String, String> parameters = RequestChecks.parameters(request);
+            String key = parameters.getOrDefault("key", "");
+            return switch (request.path().substring(API.length())) {
+                case "data" -> DataViews.show(section(parameters), request, key);
+                case "download" ->
+                    DataViews.download(section(parameters), request, key, parameters.getOrDefault("name", ""));
+                default -> ConsoleResponse.json(200, view(request, parameters));
+            };
         } catch (RefusedRequestException refusal) {
             return refusal.answer();
         }
     }
 
-    private Map<String, Object> data(ConsoleRequest request, Map<String, String> parameters) {
+    private Map<String, Object> view(ConsoleRequest request, Map<String, String> parameters) {
         return switch (request.path().substring(API.length())) {
             case "console" -> console(request);
             case "stores" -> JsonViews.stores(identity);
@@ -98,6 +104,7 @@ public final class ConsoleHandler {
                 "process", identity.process(),
                 "sections", views,
                 "readOnly", isReadOnly,
+                "showsData", request.maySeeData(),
                 "operator", Objects.requireNonNullElse(request.operator(), ""),
                 "csrf", request.csrf(),
                 "now", Instant.now());
@@ -123,9 +130,8 @@ public final class ConsoleHandler {
     }
 
     private static Map<String, Object> row(SectionCalls calls, String key) {
-        ItemDetail detail = calls.call(() -> calls.section().show(key))
+        return calls.call(() -> DetailViews.read(calls.section(), key))
                 .orElseThrow(() -> new RefusedRequestException(404, "The store has no such item. It may have ended"));
-        return JsonViews.detail(calls.section(), detail);
     }
 
     private Map<String, Object> act(SectionCalls calls, ConsoleRequest request) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers returns the first value of a header
  * @param host the host and port under which the browser knows the server
  * @param operator the name of the sender; null if the server does not know it, so that the page asks for it
+ * @param maySeeData whether the sender may see requests, inputs, results and messages
  * @param csrf what the application's own CSRF protection expects with a POST: a "token", and the name of its
  *     "header" or "parameter". Empty if there is no such protection
  */
@@ -24,6 +25,7 @@ public record ConsoleRequest(
         InputStream body,
         String host,
         @Nullable String operator,
+        boolean maySeeData,
         Map<String, String> csrf) {
 
     /** Returns the value of a header; empty if there is none. */

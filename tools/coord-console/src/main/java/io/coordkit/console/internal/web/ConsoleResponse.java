@@ -47,7 +47,7 @@ public final class ConsoleResponse {
                 "X-Frame-Options", "DENY");
     }
 
-    /** Returns a copy of the body, which is never empty. */
+    /** Returns a copy of the body. */
     public byte[] body() {
         return body.clone();
     }

@@ -48,6 +48,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final String token;
     private final SharedSecrets access;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile boolean showsData;
 
     private ConsoleServer(HttpServer server, Supplier<ConsoleHandler> handler, @Nullable String operator) {
         this.server = server;
@@ -107,6 +108,11 @@ public final class ConsoleServer implements AutoCloseable {
         });
     }
 
+    /** Lets the page of an item show its requests, inputs, results and messages. */
+    public void showData() {
+        showsData = true;
+    }
+
     /** The address to open in a browser. It contains the token. */
     public URI uri() {
         String host = server.getAddress().getAddress().getHostAddress();
@@ -127,7 +133,7 @@ public final class ConsoleServer implements AutoCloseable {
                 return;
             }
             byte[] body = answer.body();
-            exchange.sendResponseHeaders(answer.status(), body.length);
+            exchange.sendResponseHeaders(answer.status(), body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);
             exchange.getResponseBody().flush(); // closing first waits for the rest of the request
         }
@@ -145,6 +151,7 @@ public final class ConsoleServer implements AutoCloseable {
                 // Pages of other origins can neither add this header nor send the token.
                 Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("X-Forwarded-Host"), host),
                 operator,
+                showsData,
                 Map.of());
         if (!LOCAL_HOST.matcher(host).matches()) {
             return ConsoleResponse.error(

@@ -2,12 +2,12 @@ package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.AttentionSummary;
-import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.LockSection;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.SectionRow;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.StoreUse;
+import io.coordkit.txn.internal.StoredValues;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -35,6 +35,7 @@ final class JsonViews {
                 "name", name,
                 "title", section.title(),
                 "tab", tab(section),
+                "data", section instanceof StoredValues,
                 "columns", section.columns(),
                 "filters", section.filters().stream().map(JsonViews::filter).toList(),
                 "actions", section.actions().stream().map(JsonViews::action).toList());
@@ -102,7 +103,7 @@ final class JsonViews {
         return rows.stream().map(row -> row(section, row)).toList();
     }
 
-    private static Map<String, Object> row(Section section, SectionRow row) {
+    static Map<String, Object> row(Section section, SectionRow row) {
         Map<String, Object> view = new HashMap<>();
         view.put("key", row.key());
         // The name stays whole, because the operator must see on which item an action works.
@@ -115,23 +116,7 @@ final class JsonViews {
         return view;
     }
 
-    static Map<String, Object> detail(Section section, ItemDetail detail) {
-        List<List<Object>> facts = detail.factsWithRunbook().entrySet().stream()
-                .map(fact -> List.of(fact.getKey(), value(fact.getValue())))
-                .toList();
-        return Map.of(
-                "row", row(section, detail.row()),
-                "facts", facts,
-                "parts", detail.parts().stream().map(JsonViews::part).toList());
-    }
-
-    private static Map<String, Object> part(ItemDetail.Part part) {
-        List<List<Object>> rows =
-                part.rows().stream().map(row -> cells(part.columns(), row)).toList();
-        return Map.of("name", part.name(), "columns", part.columns(), "rows", rows);
-    }
-
-    private static List<Object> cells(List<String> columns, Map<String, Object> cells) {
+    static List<Object> cells(List<String> columns, Map<String, Object> cells) {
         return columns.stream()
                 .map(column -> value(cells.getOrDefault(column, "")))
                 .toList();

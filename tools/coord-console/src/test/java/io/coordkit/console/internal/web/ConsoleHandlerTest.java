@@ -3,9 +3,12 @@ package io.coordkit.console.internal.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.console.internal.LiveParts;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.internal.Threads;
 import io.coordkit.testkit.Patiently;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,15 @@ class ConsoleHandlerTest {
 
     private static ConsoleResponse send(ConsoleHandler handler, String method, String path, String query, byte[] body) {
         return handler.handle(new ConsoleRequest(
-                method, path, query, HEADERS::get, new ByteArrayInputStream(body), "localhost:80", "ada", Map.of()));
+                method,
+                path,
+                query,
+                HEADERS::get,
+                new ByteArrayInputStream(body),
+                "localhost:80",
+                "ada",
+                false,
+                Map.of()));
     }
 
     private static String rows(ConsoleHandler handler, String section) {
@@ -53,6 +64,37 @@ class ConsoleHandlerTest {
         }
         Patiently.await(
                 "the repaired store", patience, () -> rows(handler, "parcels").contains("\"rows\""));
+    }
+
+    @Test
+    void data_isInNoAnswer_unlessItIsSwitchedOn() throws Exception {
+        try (Shop shop = new Shop()) {
+            String id = shop.kit
+                    .outbox()
+                    .inTransaction(connection ->
+                            shop.kit.outbox().send(connection, "nobody", "key", "card 4111".getBytes(UTF_8)));
+            ConsoleHandler handler = new ConsoleHandler(
+                    Parcels.OWNER, LiveSections.of(LiveParts.of(shop.kit)), false, Threads.ofOpener());
+            for (String path : List.of("attention", "rows", "row", "data", "download")) {
+                boolean hasData = path.equals("data") || path.equals("download");
+                for (boolean maySee : List.of(false, true)) {
+                    ConsoleResponse answer = handler.handle(new ConsoleRequest(
+                            "GET",
+                            "api/" + path,
+                            "section=messages&name=message&key=" + id,
+                            HEADERS::get,
+                            InputStream.nullInputStream(),
+                            "localhost:80",
+                            "ada",
+                            maySee,
+                            Map.of()));
+                    assertThat(answer.status()).as(path).isEqualTo(hasData && !maySee ? 403 : 200);
+                    assertThat(new String(answer.body(), UTF_8).contains("card 4111"))
+                            .as(path)
+                            .isEqualTo(hasData && maySee);
+                }
+            }
+        }
     }
 
     @Test

@@ -49,7 +49,7 @@ class ConsolePageTest extends InBrowser {
             browser.await("#states [data-section=locks]", "fine");
 
             click("#attention a", "order-4712");
-            browser.await(".part", "Connection refused");
+            browser.await("#detail", "Connection refused");
             pictures("console-detail", 700);
 
             shop.repaired.add("inventory");
@@ -140,8 +140,8 @@ class ConsolePageTest extends InBrowser {
             click("#rows a", "order-1");
             actWithoutResult("Stop the call", "to check");
 
-            browser.await("#detail", "action of step 'charge'");
-            browser.await("#detail", "See docs/production/runbook.md#a-saga-needs-attention");
+            browser.await("#steps", "action of step 'charge'");
+            browser.await("#facts", "See docs/production/runbook.md#a-saga-needs-attention");
             click("#view button", "It took effect");
             browser.press("found at the provider", Keys.TAB, MARKUP);
             pictures("console-settle", 800);

@@ -55,7 +55,14 @@ abstract class InBrowser {
     }
 
     void open(ApplicationIdentity identity, List<Section> sections) throws IOException {
+        open(identity, sections, false);
+    }
+
+    void open(ApplicationIdentity identity, List<Section> sections, boolean showsData) throws IOException {
         server = ConsoleServer.start(identity, sections, 0, false, "ada");
+        if (showsData) {
+            server.showData();
+        }
         browser.open(server.uri().toString());
         browser.await("#mode", "Actions allowed");
     }
@@ -80,7 +87,7 @@ abstract class InBrowser {
     /** Also checks that the page fits on a phone and on a laptop. */
     void pictures(String name, int height) throws IOException {
         browser.preferDark(true);
-        browser.picture(Path.of("target", name + "-phone.png"), 390, 844);
+        browser.picture(Path.of("target", name + "-phone.png"), 390, 2 * height);
         browser.preferDark(false);
         browser.picture(Path.of("target", name + ".png"), 1280, height);
         assertFitsALaptop();

@@ -80,11 +80,11 @@ class OverviewPageTest extends InBrowser {
             pictures("console", 800);
 
             click("#attention a", "step 'ship' has failed");
-            browser.await("#rows", "stopped");
+            browser.await("#rows", "failed");
             pictures("console-cause", 500);
             click("#rows a", "order-4712");
-            browser.await(".part", "stopped");
-            assertThat(browser.text("#view")).doesNotContain("running");
+            browser.await("#timeline", "failed");
+            assertThat(browser.text("#view")).doesNotContain("running", "stopped");
 
             String longName = "x".repeat(64);
             Saga<String> wide = Saga.named(longName, 1, Codec.text())

@@ -87,7 +87,8 @@ final class MySqlXa implements XaServer {
                         session.connection(),
                         row.getLong(1),
                         token,
-                        "SET ROLE " + quoted(row.getString(2))),
+                        "SET ROLE " + quoted(row.getString(2)),
+                        null),
                 "SELECT CONNECTION_ID(), CURRENT_ROLE(), GET_LOCK(CONCAT('" + LOCK_PREFIX
                         + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);

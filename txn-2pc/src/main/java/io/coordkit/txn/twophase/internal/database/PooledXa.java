@@ -3,7 +3,10 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.Connection;
+import java.time.Duration;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A database connection on which XA branches run, one after the other.
@@ -16,6 +19,7 @@ import javax.transaction.xa.XAResource;
  *     needs none
  * @param ownRole the statement that restores the role with which the connection was opened, see {@link
  *     XaServer#restoreRole}; empty if the server needs none
+ * @param checkedPrepare null if the check of a branch needs a round trip of its own
  */
 record PooledXa(
         XaServer server,
@@ -24,8 +28,16 @@ record PooledXa(
         Connection forBody,
         long number,
         String token,
-        String ownRole)
+        String ownRole,
+        @Nullable CheckedPrepare checkedPrepare)
         implements XaPool.Member {
+    /** Does {@link XaServer#requireCommittable}, {@link XaServer#restoreRole} and the prepare in one round trip. */
+    @FunctionalInterface
+    interface CheckedPrepare {
+        /** Ends a check that takes longer than the time left, for example because it waits for a locked row. */
+        void run(BranchXid xid, Duration timeLeft) throws XAException;
+    }
+
     @Override
     public boolean startShowsLoss() {
         return server.startShowsLoss();

@@ -9,14 +9,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.transaction.xa.Xid;
 
-/** Lists the prepared branches in a database of PostgreSQL, also those of other accounts. */
+/** Names and lists the prepared branches in a database of PostgreSQL, also those of other accounts. */
 final class PostgresPrepared {
     /** The name that the driver gives to a branch: the format, the gid and the qualifier, the last two in Base64. */
     private static final Pattern NAME =
             Pattern.compile(BranchXid.FORMAT + "_([A-Za-z0-9+/=\\s]+)_([A-Za-z0-9+/=\\s]+)");
 
     private PostgresPrepared() {}
+
+    /** Returns the driver's name of a branch. It contains no character that SQL would have to escape. */
+    static String name(Xid xid) {
+        Base64.Encoder base64 = Base64.getEncoder();
+        return xid.getFormatId() + "_" + base64.encodeToString(xid.getGlobalTransactionId()) + "_"
+                + base64.encodeToString(xid.getBranchQualifier());
+    }
 
     /** Returns each prepared branch of Coordkit with the account that it belongs to. */
     static Map<BranchXid, String> accounts(Statements sql) throws SQLException {

@@ -45,6 +45,21 @@ final class PostgresXa implements XaServer {
 
     private static final StatementSetting CHECK_CONSTRAINTS = new StatementSetting("SET CONSTRAINTS ALL IMMEDIATE", "");
 
+    /**
+     * Returns statements with the effect of {@link #OWN_ROLE} that the server need not plan. They are for the round trip
+     * of the prepare, whose text differs for each branch. There is no row in two cases:
+     *
+     * <ul>
+     *   <li>{@code synchronous_commit} is not {@code on} by default. These statements could then weaken a body's value.
+     *   <li>The database has deferred triggers of the application. The branches of a transaction are prepared at the same
+     *       time. Their triggers would lock rows in no fixed order, and could cause a deadlock between databases.
+     * </ul>
+     */
+    private static final String OWN_ROLE_WITHOUT_PLAN = "SELECT format('SET SESSION AUTHORIZATION %L; SET ROLE %L; SET"
+            + " LOCAL synchronous_commit TO DEFAULT', session_user, current_setting('role')) FROM pg_catalog.pg_settings"
+            + " WHERE name = 'synchronous_commit' AND setting = 'on' AND reset_val = 'on' AND NOT EXISTS (SELECT 1 FROM"
+            + " pg_catalog.pg_trigger WHERE tgdeferrable AND NOT tgisinternal)";
+
     private final String limits;
 
     private PostgresXa(String limits) {
@@ -105,7 +120,22 @@ final class PostgresXa implements XaServer {
     public PooledXa open(XaSession session) throws SQLException {
         String ownRole = session.one(row -> row.getString(1), OWN_ROLE);
         Connection forBody = PostgresXaSession.around(session.connection());
-        return new PooledXa(this, session, new PostgresXaResource(session), forBody, 0, "", ownRole);
+        PostgresXaResource xa = new PostgresXaResource(session);
+        PooledXa.CheckedPrepare checkedPrepare = ownRoleWithoutPlan(session)
+                .map(restore -> xa.preparingAfter(CHECK_CONSTRAINTS.set() + "; " + restore))
+                .orElse(null);
+        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare);
+    }
+
+    private static Optional<String> ownRoleWithoutPlan(Statements sql) throws SQLException {
+        try {
+            return sql.first(row -> row.getString(1), OWN_ROLE_WITHOUT_PLAN);
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
+                return Optional.empty(); // the account may not read the catalog
+            }
+            throw e;
+        }
     }
 
     /** False, because the server itself notices a closed connection. */
@@ -121,10 +151,9 @@ final class PostgresXa implements XaServer {
 
     @Override
     public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
-        connection.forBody().setAutoCommit(false); // otherwise the driver refuses large objects
         connection.xa().start(xid, XAResource.TMNOFLAGS);
-        // The driver's setReadOnly would leave the branch prepared, although its vote says that it has ended.
-        connection.session().execute(readOnly ? limits + "; SET TRANSACTION READ ONLY" : limits);
+        // The driver's setReadOnly would outlast the branch.
+        connection.session().update(readOnly ? limits + "; SET TRANSACTION READ ONLY" : limits);
     }
 
     @Override
@@ -175,9 +204,12 @@ final class PostgresXa implements XaServer {
         }
     }
 
+    /** With {@code cleanupSavepoints}, the driver releases a savepoint, and so ends the ban on writes. */
     @Override
-    public boolean hasChanged(Statements sql) {
-        return false;
+    public boolean hasChanged(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getBoolean(1),
+                "SELECT current_setting('transaction_read_only') = 'off' AND txid_current_if_assigned() IS NOT NULL");
     }
 
     @Override

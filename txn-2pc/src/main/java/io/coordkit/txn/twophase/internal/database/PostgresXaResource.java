@@ -2,104 +2,127 @@ package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
-import java.util.function.UnaryOperator;
+import java.sql.SQLTimeoutException;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * Corrects the error codes of PostgreSQL's XA driver, by the SQL state of the cause. For example, the driver reports
- * the same code for a lost connection, a missing branch and a refused statement.
+ * XA on one connection to PostgreSQL. Until its prepare, a branch is an ordinary transaction there. This class runs that
+ * part without the driver's {@link XAResource}, which sends {@code BEGIN} and {@code PREPARE TRANSACTION} in round trips
+ * of their own. Only prepared branches are ended by the driver.
+ *
+ * <p>Error codes are chosen by the SQL state. The driver reports the same code for a lost connection, a missing branch
+ * and a refused statement.
  *
  * <p>A prepare, commit or rollback may wait for a standby. If it is cancelled then, the driver reports success, although
  * a failover could undo it. Such a call fails here, with an unknown result. As thread-safe as the session.
  */
-record PostgresXaResource(XaSession session) implements XAResource {
+final class PostgresXaResource implements XAResource {
     private static final String NO_SUCH_BRANCH = "42704";
 
-    /** The driver also prepares the branch if it answers that the branch was read-only and has ended. */
+    private final XaSession session;
+
+    /** Whether the connection has a branch that is not prepared. */
+    private boolean isOpen;
+
+    PostgresXaResource(XaSession session) {
+        this.session = session;
+    }
+
+    /** The driver sends {@code BEGIN} together with the next statement. */
+    @Override
+    public void start(Xid xid, int flags) throws XAException {
+        try {
+            session.connection().setAutoCommit(false);
+            isOpen = true;
+        } catch (SQLException e) {
+            throw withCode(e, XAException.XAER_RMFAIL);
+        }
+    }
+
+    @Override
+    public void end(Xid xid, int flags) {}
+
     @Override
     public int prepare(Xid xid) throws XAException {
-        confirmed(() -> driver().prepare(xid), PostgresXaResource::unprepared);
+        endOpen(() -> session.execute(prepareStatement(xid)));
         return XA_OK;
+    }
+
+    /** Returns a prepare that follows these statements in the same round trip. If one fails, nothing is prepared. */
+    PooledXa.CheckedPrepare preparingAfter(String check) {
+        return (xid, timeLeft) -> endOpen(() -> session.executeWithin(timeLeft, check + "; " + prepareStatement(xid)));
+    }
+
+    private static String prepareStatement(Xid xid) {
+        return "PREPARE TRANSACTION '" + PostgresPrepared.name(xid) + "'";
     }
 
     @Override
     public void commit(Xid xid, boolean onePhase) throws XAException {
-        confirmed(() -> driver().commit(xid, onePhase), e -> onePhase ? unprepared(e) : prepared(e));
+        if (onePhase) {
+            endOpen(() -> confirmed(session.connection()::commit));
+        } else {
+            endPrepared(() -> driver().commit(xid, false));
+        }
     }
 
     @Override
     public void rollback(Xid xid) throws XAException {
-        confirmed(() -> driver().rollback(xid), PostgresXaResource::prepared);
+        if (isOpen) {
+            endOpen(() -> confirmed(session.connection()::rollback));
+        } else {
+            endPrepared(() -> driver().rollback(xid));
+        }
     }
 
     private XAResource driver() {
         return session.xa();
     }
 
-    @FunctionalInterface
-    private interface XaCall {
-        void run() throws XAException;
+    private void confirmed(XaSession.Calls call) throws SQLException {
+        session.commitBy(() -> {
+            try {
+                call.run();
+                return true;
+            } catch (XAException e) {
+                throw new SQLException(e);
+            }
+        });
     }
 
-    /** @param corrected corrects the code of the driver's failure */
-    private void confirmed(XaCall call, UnaryOperator<XAException> corrected) throws XAException {
+    /** If the server refuses the call, it has rolled the branch back. */
+    private void endOpen(XaSession.Calls call) throws XAException {
         try {
-            session.commitBy(() -> {
-                try {
-                    call.run();
-                    return true;
-                } catch (XAException e) {
-                    throw new SQLException(e);
-                }
-            });
+            call.run();
+            isOpen = false;
         } catch (SQLException e) {
-            throw e.getCause() instanceof XAException answer
-                    ? corrected.apply(answer)
-                    : withCode(e, XAException.XAER_RMFAIL);
+            String state = e.getSQLState();
+            boolean isUnknown = e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*");
+            throw withCode(e, isUnknown ? XAException.XAER_RMFAIL : XAException.XA_RBROLLBACK);
         }
     }
 
-    /**
-     * The failure of a call about a branch that is not prepared yet. If the server has refused the call, it has rolled
-     * the branch back.
-     */
-    private static XAException unprepared(XAException e) {
-        String state = state(e);
-        if (state.isEmpty()) {
-            return e;
+    /** If the call fails, the branch stays prepared, unless the server does not know it. */
+    private void endPrepared(XaSession.Calls call) throws XAException {
+        try {
+            confirmed(call);
+        } catch (SQLException e) {
+            Throwable cause = e;
+            if (e.getCause() instanceof XAException answer) {
+                cause = answer.getCause() == null ? answer : answer.getCause();
+            }
+            boolean isGone = cause instanceof SQLException refusal && NO_SUCH_BRANCH.equals(refusal.getSQLState());
+            throw withCode(cause, isGone ? XAException.XAER_NOTA : XAException.XAER_RMFAIL);
         }
-        boolean isUnknown = state.startsWith("08") || state.startsWith("57") || state.startsWith("58");
-        return withCode(e, isUnknown ? XAException.XAER_RMFAIL : XAException.XA_RBROLLBACK);
     }
 
-    /** The failure of a call about a prepared branch. The branch stays prepared, unless the server does not know it. */
-    private static XAException prepared(XAException e) {
-        return withCode(e, state(e).equals(NO_SUCH_BRANCH) ? XAException.XAER_NOTA : XAException.XAER_RMFAIL);
-    }
-
-    /** The SQL state of the cause; empty if the server has not caused the failure. */
-    private static String state(XAException e) {
-        return e.getCause() instanceof SQLException cause ? String.valueOf(cause.getSQLState()) : "";
-    }
-
-    private static XAException withCode(Exception e, int code) {
-        Throwable cause = e instanceof XAException && e.getCause() != null ? e.getCause() : e;
-        XAException corrected = new XAException(cause.getMessage());
-        corrected.errorCode = code;
-        corrected.initCause(cause);
-        return corrected;
-    }
-
-    @Override
-    public void start(Xid xid, int flags) throws XAException {
-        driver().start(xid, flags);
-    }
-
-    @Override
-    public void end(Xid xid, int flags) throws XAException {
-        driver().end(xid, flags);
+    private static XAException withCode(Throwable cause, int code) {
+        XAException failure = new XAException(cause.getMessage());
+        failure.errorCode = code;
+        failure.initCause(cause);
+        return failure;
     }
 
     @Override

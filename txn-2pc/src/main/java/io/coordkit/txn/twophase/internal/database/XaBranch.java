@@ -11,8 +11,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An XA branch and the connection on which it runs, from its first statement to its end. XA calls for the branch run
@@ -33,6 +35,8 @@ public final class XaBranch {
 
     /** Whether {@link #finishBody} has succeeded; guarded by the lock. */
     private boolean bodyFinished;
+    /** The prepare, if it must make the check that {@link #finishBody} has left out; guarded by the lock. */
+    private XaSession.@Nullable Calls checkedPrepare;
     /** Held during each XA call. */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -177,7 +181,7 @@ public final class XaBranch {
         try {
             requireConnection();
             if (state.get() == State.ACTIVE && !bodyFinished) {
-                requireWhole();
+                requireWhole(() -> server.requireCommittable(connection));
                 guarded(() -> server.restoreRole(connection, watch.hasChanged()));
                 bodyFinished = true;
             }
@@ -201,6 +205,28 @@ public final class XaBranch {
         }
     }
 
+    /**
+     * As {@link #end}, but leaves the server's check to {@link #prepare} if that saves a round trip. After a failed
+     * statement, the check runs here, so that its error names that failure.
+     *
+     * @param timeLeft the rest of the transaction's timeout
+     */
+    public void endBeforePrepare(Supplier<Duration> timeLeft) throws XAException {
+        lent.takeBack();
+        acquire();
+        try {
+            PooledXa.CheckedPrepare together = connection.checkedPrepare();
+            if (together != null && !bodyFinished && !readOnly && !blocker.hasSeenFailure()) {
+                requireWhole(() -> {});
+                checkedPrepare = () -> together.run(xid, timeLeft.get());
+                bodyFinished = true;
+            }
+            end();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public Vote prepare() throws XAException {
         acquire();
         try {
@@ -215,6 +241,9 @@ public final class XaBranch {
                 if (readOnly && !server.hasChanged(connection.session())) {
                     connection.xa().rollback(xid); // this releases its locks
                     state.set(State.READ_ONLY);
+                } else if (checkedPrepare != null) {
+                    checkedPrepare.run();
+                    state.set(State.PREPARED);
                 } else {
                     boolean isOver = connection.xa().prepare(xid) == XAResource.XA_RDONLY;
                     state.set(isOver ? State.READ_ONLY : State.PREPARED);
@@ -308,9 +337,9 @@ public final class XaBranch {
      * the earlier writes, and would prepare only the later ones. After any failed statement, PostgreSQL would roll back
      * the branch when it is told to prepare or commit it, and report success.
      */
-    private void requireWhole() throws XAException {
+    private void requireWhole(CommitBlocker.Check check) throws XAException {
         try {
-            blocker.requireWhole(() -> server.requireCommittable(connection));
+            blocker.requireWhole(check);
         } catch (SQLException e) {
             int code = XaErrors.isConflict(e) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK;
             throw failure(code, String.valueOf(e.getMessage()), e);

@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +64,9 @@ public final class XaErrors {
 
     /** The exception for an XA call whose result is unknown. */
     public static TxnException unanswered(String database, String call, BranchXid xid, Exception e) {
+        if (SqlFailureKind.cause(e).isPresent() && SqlFailureKind.of(e) != SqlFailureKind.LOST_CONNECTION) {
+            return new CallFailedException("Database '" + database + "' failed at the " + call + " of " + xid, e);
+        }
         return new TxnException(
                 "Database '" + database + "' did not answer the " + call + " of " + xid + ": " + reason(e), e);
     }

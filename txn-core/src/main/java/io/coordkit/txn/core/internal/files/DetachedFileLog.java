@@ -9,6 +9,7 @@ import io.coordkit.txn.core.internal.PlainLogAccess;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ public final class DetachedFileLog implements LogAccess {
             Set<Long> segments,
             LogClock clock,
             Map<String, TxnEntry> byGid,
+            Map<String, List<TxnBranch>> branches,
             NavigableMap<LogPosition, TxnEntry> inOrder) {}
 
     public DetachedFileLog(Path directory) {
@@ -92,10 +94,12 @@ public final class DetachedFileLog implements LogAccess {
                 segments,
                 new LogClock(InstantSource.system(), System::nanoTime, found.millis()),
                 new HashMap<>(),
+                new HashMap<>(),
                 new TreeMap<>());
         LogState.of(found.changes()).all().forEach(stored -> {
             TxnEntry entry = TxnEntry.of(stored.status(), stored.transaction(), stored.facts());
             content.byGid().put(entry.gid(), entry);
+            content.branches().put(entry.gid(), stored.transaction().branches());
             content.inOrder().put(LogPosition.of(entry.status()), entry);
         });
         return content;
@@ -138,6 +142,11 @@ public final class DetachedFileLog implements LogAccess {
     @Override
     public Optional<TxnEntry> find(String gid) {
         return Optional.ofNullable(content().byGid().get(gid));
+    }
+
+    @Override
+    public List<TxnBranch> branches(String gid) {
+        return content().branches().getOrDefault(gid, List.of());
     }
 
     @Override

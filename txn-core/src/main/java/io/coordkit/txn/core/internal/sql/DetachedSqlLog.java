@@ -15,6 +15,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.TxnBranch;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,6 +112,11 @@ public final class DetachedSqlLog implements LogAccess {
     @Override
     public Optional<TxnEntry> find(String gid) {
         return call(false, log -> log.find(gid));
+    }
+
+    @Override
+    public List<TxnBranch> branches(String gid) {
+        return call(false, log -> log.branches(gid));
     }
 
     @Override

@@ -67,6 +67,11 @@ public final class LogDatabase {
         return answer(what, () -> statements.call(UNLESS_LOCKED, call));
     }
 
+    /** Runs statements without repeats, and throws their failure as it is. */
+    <T> T once(SqlExecutor.Work<T> call) throws SQLException {
+        return statements.once(call);
+    }
+
     /**
      * Whether own writes may be {@link CallerWork}. An interrupt of the caller would close the file of an embedded
      * database. And without its manager, the caller's JTA transaction cannot be suspended.

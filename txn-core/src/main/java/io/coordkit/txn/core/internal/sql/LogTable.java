@@ -18,11 +18,14 @@ import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the SQL statements on the transaction log's table of decisions. Each write is a single statement, so it takes
@@ -33,6 +36,7 @@ public final class LogTable {
     public static final String NAME = "coordkit_txn_log";
 
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+    private static final Duration SHARED_WAIT = Duration.ofMillis(250);
 
     private final Dialect dialect;
     private final QualifiedTable table;
@@ -59,10 +63,58 @@ public final class LogTable {
     }
 
     private String insertAt(String time) {
-        return "INSERT INTO " + table + " (gid, format, state, epoch, coordinator, reason, decided_ms, deadline_ms,"
-                + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "")
-                + ") SELECT ?, " + LogRow.FORMAT + ", ?, 1, ?, ?, " + time + ", ?, 0, '', ?"
-                + (hasFacts ? ", ?, ?, ?, ?" : "") + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
+        return insertInto() + " SELECT " + row(time) + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
+    }
+
+    private String insertInto() {
+        return "INSERT INTO " + table + " (decided_ms, gid, format, state, epoch, coordinator, reason, deadline_ms,"
+                + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "") + ")";
+    }
+
+    /** The expressions for a new row. Its arguments are the {@link #values}. */
+    private String row(String time) {
+        return time + ", ?, " + LogRow.FORMAT + ", ?, 1, ?, ?, ?, 0, '', ?" + (hasFacts ? ", ?, ?, ?, ?" : "");
+    }
+
+    /**
+     * Inserts several commits in one statement, and so all of them or none. Fails if a deadline has passed, or if a gid
+     * is decided. Also fails if a gid is being decided by a transaction that does not end soon.
+     *
+     * <p>{@code VALUES} can have no condition. So after the earliest deadline, the query for the first row's time returns
+     * two rows, which is an error. A {@code SELECT} with {@code UNION} could have a condition. But MariaDB may then take
+     * the branches for a text, and change their bytes.
+     *
+     * @param commits sorted by gid, so that two such inserts cannot deadlock
+     * @param facts those of each commit
+     */
+    int insertAll(SqlSession session, List<TxnRecord> commits, List<TxnFacts> facts) throws SQLException {
+        long earliest = commits.stream()
+                .mapToLong(commit -> commit.deadline().toEpochMilli())
+                .min()
+                .orElseThrow();
+        String nowIfInTime =
+                "(SELECT " + now + " FROM (SELECT 1 AS n UNION ALL SELECT 2) too_late WHERE n = 1 OR ? <= " + now + ")";
+        StringJoiner statement = new StringJoiner("), (", insertInto() + " VALUES (", ")");
+        List<@Nullable Object> arguments = new ArrayList<>(List.of(earliest));
+        for (int i = 0; i < commits.size(); i++) {
+            statement.add(row(i == 0 ? nowIfInTime : now));
+            arguments.addAll(values(commits.get(i), facts.get(i)));
+        }
+        return session.waitingAtMost(SHARED_WAIT, () -> session.update(statement.toString(), arguments));
+    }
+
+    private List<@Nullable Object> values(TxnRecord entry, TxnFacts facts) {
+        List<@Nullable Object> values = new ArrayList<>(List.of(
+                entry.gid(),
+                StateCodes.code(entry.state()),
+                entry.coordinator(),
+                entry.reason(),
+                entry.deadline().toEpochMilli(),
+                BranchCodec.encode(entry.branches())));
+        if (hasFacts) {
+            values.addAll(LogRow.values(LogRules.kept(entry, facts)));
+        }
+        return values;
     }
 
     public TxnRecord decide(SqlSession session, TxnProposal proposal, TxnFacts facts) throws SQLException {
@@ -133,18 +185,8 @@ public final class LogTable {
 
     /** Returns false if the decision is a commit after its deadline; nothing is then written. */
     private boolean insert(Statements sql, TxnRecord entry, TxnFacts facts, String statement) throws SQLException {
-        long deadline = entry.deadline().toEpochMilli();
-        int inserted = sql.update(
-                statement,
-                entry.gid(),
-                StateCodes.code(entry.state()),
-                entry.coordinator(),
-                entry.reason(),
-                deadline,
-                BranchCodec.encode(entry.branches()),
-                hasFacts ? LogRow.values(LogRules.kept(entry, facts)) : List.of(),
-                entry.state().isCommit() ? deadline : Long.MAX_VALUE);
-        return inserted == 1;
+        long deadline = entry.state().isCommit() ? entry.deadline().toEpochMilli() : Long.MAX_VALUE;
+        return sql.update(statement, values(entry, facts), deadline) == 1;
     }
 
     public int finish(Statements sql, List<String> gids) throws SQLException {

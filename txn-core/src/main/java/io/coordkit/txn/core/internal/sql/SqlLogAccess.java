@@ -15,7 +15,9 @@ import io.coordkit.txn.core.internal.StateCodes;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnRecord;
 import io.coordkit.txn.spi.UnreadableEntryException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -138,6 +140,15 @@ public record SqlLogAccess(
     @Override
     public Optional<TxnEntry> find(String gid) {
         return database.ask("reading of '" + gid + "'", session -> read(session, gid, ""));
+    }
+
+    @Override
+    public List<TxnBranch> branches(String gid) {
+        return database.ask(
+                        "reading of '" + gid + "'",
+                        session -> session.first(LogRow::record, select("branches") + " WHERE gid = ?", gid))
+                .map(TxnRecord::branches)
+                .orElse(List.of());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.coordkit.internal.sql.OldestRow;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.StuckTransactions;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ record StuckCounts(QualifiedTable log) {
     List<StuckTransactions> count(Statements sql) throws SQLException {
         String shape = "CASE WHEN format <> " + LogRow.FORMAT + " THEN '" + StuckTransactions.UNREADABLE
                 + "' WHEN gid LIKE '" + StuckTransactions.REPORT + "%' THEN '" + StuckTransactions.DIVERGED
-                + "' WHEN note LIKE '" + StuckTransactions.FIRST_BRANCH + "%' THEN "
+                + "' WHEN note LIKE '" + StuckNote.FIRST_BRANCH + "%' THEN "
                 + sql.dialect().withoutMatches("REPLACE(REPLACE(note, ?, ?), ?, ?)") + " ELSE '' END";
         List<Group> groups = sql.list(
                 row -> new Group(row.getString(1), row.getLong(2), OldestRow.parse(row.getString(3))),
@@ -26,9 +27,9 @@ record StuckCounts(QualifiedTable log) {
                         + " AS shape, " + OldestRow.sortKey("decided_ms", "gid") + " AS age FROM "
                         + log + " WHERE state IN (1, 2) AND (attention = 1 OR format <> " + LogRow.FORMAT
                         + ")) t GROUP BY shape ORDER BY oldest",
-                StuckTransactions.NEXT_BRANCH,
+                StuckNote.NEXT_BRANCH,
                 StuckTransactions.SEPARATOR,
-                StuckTransactions.END_OF_NAME,
+                StuckNote.END_OF_NAME,
                 StuckTransactions.PLAIN_END_OF_NAME,
                 StuckTransactions.ERROR);
         List<StuckTransactions> stuck = new ArrayList<>();

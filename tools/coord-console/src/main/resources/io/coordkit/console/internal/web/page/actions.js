@@ -7,6 +7,10 @@ const BATCH = 50;
 const MOST_ROWS = 10000;
 const NAMES_SHOWN = 5;
 const PROBLEMS_SHOWN = 20;
+const RESULT = ["The call's result", 'Write it as its codec does, or leave it empty if the call has no result.'];
+const SIGNAL = ["The signal's value", 'Write it as its codec does.'];
+const CHECKED_LATER = ' The application checks it before any use. If it does not fit, the item needs attention, and '
+  + 'names what is expected.';
 
 /** What the open dialog is about; null if it is closed. */
 let current = null;
@@ -21,13 +25,15 @@ export function setOperator(name) {
 
 export const bulkActions = section => section.actions.filter(action => action.safe);
 
-export const actionButtons = (section, row, wanted = () => true) => section.actions
-  .filter(action => row.actions.includes(action.name) && wanted(action))
+export const actionButtons = (section, row) => section.actions
+  .filter(action => row.actions.includes(action.name))
   .map(action => button(action.label, () => ask(section, action, [row]),
     {'data-action': action.name, class: action.safe ? '' : 'danger'}));
 
-export function ask(section, action, rows) {
+/** The advice is that of the item's page, which knows more than the action's general effect. */
+export function ask(section, action, rows, advice = '') {
   offer(open(section, action), rows);
+  fill(byId('advice'), advice && !action.safe && [text(advice), '.']);
 }
 
 /** Collects the matching rows first. The action then works on exactly those, in the state in which they were counted. */
@@ -62,9 +68,9 @@ function say(words, kind = '') {
 
 function open(section, action) {
   fill(byId('question'), action.label);
-  fill(byId('effect'), action.effect).className = action.safe ? '' : 'failure';
+  fill(byId('effect'), action.effect);
   fill(byId('dismiss'), 'Close');
-  ['items', 'results', 'progress'].forEach(id => fill(byId(id)));
+  ['advice', 'items', 'results', 'progress'].forEach(id => fill(byId(id)));
   byId('fields').hidden = byId('confirm').hidden = true;
   byId('reason').value = byId('result').value = '';
   byId('dialog').showModal();
@@ -81,7 +87,12 @@ function offer(order, rows) {
     fill(byId('items'), rows.slice(0, NAMES_SHOWN).map(row => element('li', {}, text(row.name))),
       rows.length > NAMES_SHOWN && element('li', {class: 'quiet'}, `and ${count(rows.length - NAMES_SHOWN)} more`));
     fill(byId('confirm'), label).className = action.safe ? 'primary' : 'primary danger';
-    byId('returned').hidden = !(action.result && rows.every(row => row.result));
+    // Only a process with the call's codec knows the expected format, which is empty if there is no result.
+    const [{result, expected}] = rows;
+    byId('returned').hidden = !(action.result && result && expected !== '');
+    const [asked, how] = action.name === 'signal' ? SIGNAL : RESULT;
+    fill(byId('asked'), asked);
+    fill(byId('format'), expected ? ['Expected: ', text(expected)] : how + CHECKED_LATER);
     byId('fields').hidden = byId('confirm').hidden = false;
     byId(byId('operator').disabled || byId('operator').value ? 'reason' : 'operator').focus();
   }
@@ -104,6 +115,10 @@ async function carryOut(order) {
   }
   if (order === current) {
     report(rows, results);
+    if (!byId('returned').hidden && results[0].kind === 'REFUSED') { // the operator can correct the result
+      order.begun = byId('fields').hidden = byId('confirm').hidden = false;
+      byId('result').focus();
+    }
   }
 }
 
@@ -126,7 +141,8 @@ byId('order').addEventListener('submit', event => {
   if (current?.rows.length && !current.begun) {
     current.begun = true;
     byId('fields').hidden = byId('confirm').hidden = true;
-    fill(byId('dismiss'), current.rows.length > 1 ? 'Stop' : 'Close').focus();
+    fill(byId('results'));
+    fill(byId('dismiss'), current.rows.length > 1 ? 'Break off' : 'Close').focus();
     carryOut(current);
   }
 });

@@ -12,7 +12,15 @@ export function takeToken() {
   }
 }
 
-export const get = (path, parameters = {}) => send(path, parameters, {});
+export const get = (path, parameters = {}) => send(path, parameters, {}).then(json);
+
+/** Lets the browser save the answer as a file. A plain link could not send the token. */
+export async function download(path, parameters, name) {
+  const response = await send(path, parameters, {});
+  const href = URL.createObjectURL(await (response.ok ? response.blob() : json(response)));
+  Object.assign(document.createElement('a'), {href, download: name}).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60000);
+}
 
 /** Fetches the application's CSRF token each time, because a login replaces it. */
 export async function post(path, parameters, body) {
@@ -21,10 +29,9 @@ export async function post(path, parameters, body) {
     method: 'POST',
     headers: {'Content-Type': 'application/json', ...csrf.header && {[csrf.header]: csrf.token}},
     body: JSON.stringify(body),
-  });
+  }).then(json);
 }
 
-/** Returns the JSON of the answer, or throws an error with a message for the operator. */
 async function send(path, parameters, options) {
   const token = sessionStorage.getItem(TOKEN);
   const response = await fetch(new URL(`api/${path}?${new URLSearchParams(parameters)}`, PAGE), {
@@ -41,6 +48,11 @@ async function send(path, parameters, options) {
   if (response.type === 'opaqueredirect' || response.status === 401) {
     throw new Error('Your login has ended. Reload the page.');
   }
+  return response;
+}
+
+/** Returns the JSON of the answer, or throws an error with a message for the operator. */
+async function json(response) {
   const answer = await response.json().catch(() => null);
   if (!response.ok || !answer) {
     const message = typeof answer?.error === 'string' ? answer.error : `The server answered with ${response.status}.`;

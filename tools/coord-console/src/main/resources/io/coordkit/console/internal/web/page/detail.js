@@ -1,26 +1,51 @@
-// Everything about one item, with all actions that apply to it.
+// The page of one item: the cause, the timeline, what to do, the data, and then the details.
 import {actionButtons} from './actions.js';
+import {advicePanels} from './advice.js';
 import {get} from './api.js';
-import {element, fill, quiet, table, title} from './dom.js';
+import {dataPanel} from './data.js';
+import {button, element, fill, quiet, table, title} from './dom.js';
+import {showCurrentLane, timeline} from './timeline.js';
 import {failure, heading, text, value} from './values.js';
 
-export async function detailView(view, section, key) {
+export async function detailView(view, section, key, about) {
   const head = title(text(key));
   const content = element('div', {id: 'detail'}, quiet('Loading...'));
-  fill(view, element('section', {}, head, content));
+  view.className = 'item';
+  fill(view, element('section', {class: 'head'}, head, content));
   try {
-    const {row, facts, parts} = await get('row', {section: section.name, key});
-    const cells = section.columns.map((column, index) => [column, row.cells[index]]).slice(1);
+    const {row, facts, parts, runbook, guide, expected} = await get('row', {section: section.name, key});
     fill(head.firstChild, text(row.name));
-    head.append(element('div', {class: 'buttons'}, actionButtons(section, row)));
+    head.append(element('div', {class: 'buttons'},
+      !guide && actionButtons(section, row),
+      button('Look again', () => dispatchEvent(new HashChangeEvent('hashchange')), {id: 'again', class: 'plain'})));
+    const cells = section.columns.map((column, index) => [column, row.cells[index]]).slice(1);
+    const list = element('dl', {}, [...cells, ...facts]
+      .filter(([name, content]) => content !== '' && !(guide && IN_GUIDE.includes(name)))
+      .map(fact));
+    const tables = parts.filter(each => each.rows.length).map(part);
+    const pointer = runbook && quiet(text(runbook));
+    if (!guide) {
+      fill(content, row.trouble && element('p', {class: 'trouble'}, text(row.trouble)), list, pointer);
+      view.append(...tables);
+      return;
+    }
     fill(content,
-      row.trouble && element('p', {class: 'trouble'}, text(row.trouble)),
-      element('dl', {}, [...cells, ...facts].filter(([, content]) => content !== '').map(fact)));
-    view.append(...parts.filter(each => each.rows.length).map(part));
+      element('p', {id: 'headline', class: 'lamp', 'data-state': row.trouble ? 'trouble' : 'unknown'},
+        element('span', {}, text(guide.cause), '.')),
+      guide.error && element('p', {class: 'error'}, text(guide.error)),
+      guide.lanes.length && timeline(guide));
+    showCurrentLane(content);
+    view.append(...[
+      advicePanels({section, row: {...row, expected}, sections: about.sections}, guide.advice),
+      [section.data && dataPanel(section, key, about.showsData),
+        element('section', {id: 'facts'}, title('Details'), list, pointer)],
+    ].map(panels => element('div', {class: 'side'}, panels)), ...tables);
   } catch (error) {
     fill(content, failure(error));
   }
 }
+
+const IN_GUIDE = ['what to do', 'last error'];
 
 /** Times also appear in UTC, for a search in logs. */
 const fact = ([name, content]) => element('div', {},

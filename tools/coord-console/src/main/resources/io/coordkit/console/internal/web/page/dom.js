@@ -10,7 +10,7 @@ export function element(tag, attributes = {}, ...children) {
 
 /** Replaces the children of an element, and returns it. */
 export function fill(parent, ...children) {
-  parent.replaceChildren(...children.flat().filter(Boolean));
+  parent.replaceChildren(...children.flat(2).filter(Boolean));
   return parent;
 }
 

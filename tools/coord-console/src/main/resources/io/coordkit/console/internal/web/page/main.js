@@ -14,11 +14,13 @@ const REFRESH_MILLIS = 10000;
 let sections = null;
 let tabs = [];
 let application = '';
+let showsData = false;
 let redraw = () => {};
 
 async function connect() {
   const about = await get('console');
   setClock(about.now);
+  showsData = about.showsData;
   setOperator(about.operator);
   sections = about.sections.map(section => ({...section, actions: about.readOnly ? [] : section.actions}));
   fill(byId('mode'), about.operator && text(about.operator),
@@ -61,7 +63,7 @@ async function show() {
   if (!section) {
     redraw = attentionView(view, tabs);
   } else if (parameters.has('key')) {
-    detailView(view, section, parameters.get('key'));
+    detailView(view, section, parameters.get('key'), {sections, showsData});
   } else {
     listView(view, section, parameters);
   }

@@ -20,6 +20,9 @@ export const text = stored => element('bdi', stored.length > LONG ? {class: 'lon
     ? element('span', {class: 'code'}, '\\u' + part.codePointAt(0).toString(16).padStart(4, '0'))
     : part));
 
+/** As text, but line ends and tabs stay. Each line has its own writing direction. */
+export const lines = stored => stored.split(/(\r?\n|\t)/).map((part, index) => index % 2 ? part : part && text(part));
+
 export const failure = error => element('p', {class: 'failure', role: 'alert'}, text(error.message));
 
 /** Turns a name such as lastError or last-error into a heading. */

@@ -1,0 +1,153 @@
+package io.coordkit.benchmarks;
+
+import io.coordkit.saga.Sagas;
+import io.coordkit.testkit.server.SqlServer;
+import io.coordkit.txn.saga.SqlSagas;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Compares the time from a signal to the next step in Coordkit and in DBOS Transact. Both have their defaults, and use
+ * the same PostgreSQL database and the same pool.
+ *
+ * <p>The sender does not wait for the step before it sends the next signal. Otherwise each signal would come just after
+ * a poll.
+ */
+final class SignalTable {
+    private static final int SIGNALS = 50;
+    private static final Duration MEAN_PAUSE = Rounds.scaled(Duration.ofMillis(40));
+    private static final Duration WARM_UP = Rounds.scaled(Duration.ofSeconds(24));
+
+    /** DBOS runs some statements in {@code recv} before it waits. */
+    private static final Duration BEFORE_SENDING = Duration.ofMillis(200);
+
+    private final Map<String, CompletableFuture<Long>> steps = new ConcurrentHashMap<>();
+    private final Map<String, Times> results = new LinkedHashMap<>();
+    private long signals;
+
+    /** Runs sagas or workflows that wait for a signal. */
+    interface Receiver {
+        void start(String id);
+
+        void awaitWaiting(String id);
+
+        void awaitEnd(String id) throws InterruptedException, SQLException;
+    }
+
+    private interface Sender {
+        void send(String id) throws SQLException;
+    }
+
+    private record Way(String name, Receiver receiver, Sender sender) {}
+
+    /** Milliseconds from the beginning of the sender's call. */
+    private record Times(List<Double> untilReturn, List<Double> untilStep) {
+        Times() {
+            this(new ArrayList<>(), new ArrayList<>());
+        }
+    }
+
+    /** Takes three minutes. */
+    static SignalTable measure() throws Exception {
+        SignalTable table = new SignalTable();
+        try (SqlServer server = Database.POSTGRESQL.start();
+                Bank bank = Bank.create(server.createDatabase("bank"));
+                Sagas sagas = SqlSagas.builder(bank.pool()).open();
+                Sagas unregistered = SqlSagas.builder(bank.pool()).open();
+                PaidWorkflow dbos = new PaidWorkflow(bank, table::stepBegins)) {
+            PaidSaga saga = new PaidSaga(sagas, table::stepBegins);
+            Sender inTransaction =
+                    id -> bank.commit(connection -> sagas.signal(connection, id, PaidSaga.PAID, PaidSaga.PAYMENT));
+            // A signal in a transaction causes scans for another second. The way without the definition must not follow
+            // it.
+            List<Way> ways = List.of(
+                    new Way("Coordkit, signal(connection)", saga, inTransaction),
+                    new Way("Coordkit, signal", saga, through(sagas)),
+                    new Way("DBOS, send", dbos, dbos::send),
+                    new Way("Coordkit, signal without the definition", saga, through(unregistered)),
+                    new Way("DBOS, DBOSClient.send", dbos, dbos::sendByClient));
+            table.warmUp(bank, ways.subList(0, 3));
+            for (int round = 0; round < Rounds.ROUNDS; round++) {
+                for (Way way : ways) {
+                    table.run(bank, way, MEAN_PAUSE, table.results.computeIfAbsent(way.name(), name -> new Times()));
+                }
+            }
+            bank.checkBalances(table.signals);
+        }
+        return table;
+    }
+
+    private static Sender through(Sagas sagas) {
+        return id -> sagas.signal(id, PaidSaga.PAID, PaidSaga.PAYMENT);
+    }
+
+    private void warmUp(Bank bank, List<Way> ways) throws Exception {
+        for (long end = System.nanoTime() + WARM_UP.toNanos(); System.nanoTime() - end < 0; ) {
+            for (Way way : ways) {
+                run(bank, way, Duration.ZERO, new Times());
+            }
+        }
+    }
+
+    /** @param meanPause zero for a warm-up without any pauses */
+    private void run(Bank bank, Way way, Duration meanPause, Times times) throws Exception {
+        List<String> ids = Stream.generate(bank::newGid).limit(SIGNALS).toList();
+        ids.forEach(way.receiver()::start);
+        ids.forEach(way.receiver()::awaitWaiting);
+        TimeUnit.NANOSECONDS.sleep(meanPause.isZero() ? 0 : BEFORE_SENDING.toNanos());
+        List<CompletableFuture<Double>> delays = new ArrayList<>();
+        for (String id : ids) {
+            CompletableFuture<Long> step = step(id);
+            long begun = System.nanoTime();
+            way.sender().send(id);
+            times.untilReturn().add((System.nanoTime() - begun) / 1e6);
+            delays.add(step.thenApply(reached -> (reached - begun) / 1e6));
+            double factor = ThreadLocalRandom.current().nextDouble(0.25, 1.75);
+            TimeUnit.NANOSECONDS.sleep((long) (factor * meanPause.toNanos()));
+        }
+        for (CompletableFuture<Double> delay : delays) {
+            times.untilStep().add(delay.get(1, TimeUnit.MINUTES));
+        }
+        for (String id : ids) {
+            way.receiver().awaitEnd(id);
+        }
+        steps.clear();
+        signals += ids.size();
+    }
+
+    private CompletableFuture<Long> step(String id) {
+        return steps.computeIfAbsent(id, same -> new CompletableFuture<>());
+    }
+
+    private void stepBegins(String id) {
+        long now = System.nanoTime();
+        step(id).complete(now);
+    }
+
+    void print() {
+        System.out.printf(
+                "%n%-44s %9s %9s %15s %8s%n",
+                "ms from a signal to the next step", "median", "99 %", "sender's call", "signals");
+        results.forEach((name, times) -> {
+            List<Double> sorted = times.untilStep().stream().sorted().toList();
+            System.out.printf(
+                    Locale.ROOT,
+                    "%-44s %9.2f %9.2f %15.2f %8d%n",
+                    name,
+                    Rounds.median(sorted),
+                    sorted.get(sorted.size() * 99 / 100),
+                    Rounds.median(times.untilReturn()),
+                    sorted.size());
+        });
+    }
+}

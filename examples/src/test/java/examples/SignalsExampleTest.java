@@ -1,0 +1,3 @@
+package examples;
+
+class SignalsExampleTest extends SignalsExample {}

@@ -1,0 +1,117 @@
+package io.coordkit.txn.core.internal.sql;
+
+import io.coordkit.txn.core.internal.BranchCodec;
+import io.coordkit.txn.core.internal.CallGroups;
+import io.coordkit.txn.core.internal.LogRules;
+import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Under load, writes the commits of several transactions in one statement. If that does not succeed, each is written
+ * alone. This is safe even if the statement has only lost its answer, because each then finds its own row.
+ *
+ * <p>Own writes and inquiries never come here. Thread-safe.
+ */
+public final class SharedDecisions {
+    /** So many decisions run side by side. Waiting for each other would save little, and delay their callers. */
+    private static final int SIDE_BY_SIDE = 3;
+
+    /** Keeps a statement far below the limits of servers. */
+    private static final int MAX_BRANCH_BYTES = 8_192;
+
+    private static final Logger log = LoggerFactory.getLogger(SharedDecisions.class);
+
+    private record Decision(
+            TxnProposal proposal, TxnFacts facts, Executor threads, CompletableFuture<TxnRecord> answer) {}
+
+    private final LogDatabase database;
+    private final LogTable table;
+    private final BiFunction<TxnProposal, TxnFacts, TxnRecord> single;
+    private final CallGroups<Decision> groups =
+            new CallGroups<>(SharedDecisions::start, this::writeGroup, this::startAlone);
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    /** @param single writes one decision on this thread */
+    public SharedDecisions(LogDatabase database, LogTable table, BiFunction<TxnProposal, TxnFacts, TxnRecord> single) {
+        this.database = database;
+        this.table = table;
+        this.single = single;
+    }
+
+    /** Starts to write a decision, and returns at once. */
+    public CompletionStage<TxnRecord> decide(TxnProposal proposal, TxnFacts facts, Executor threads) {
+        Decision decision = new Decision(proposal, facts, threads, new CompletableFuture<>());
+        if (unanswered.incrementAndGet() > SIDE_BY_SIDE && mayShare(proposal)) {
+            groups.add(decision);
+        } else {
+            startAlone(decision);
+        }
+        return decision.answer().whenComplete((entry, failure) -> unanswered.decrementAndGet());
+    }
+
+    /** H2 never shares. It can damage a row if a failed statement rolls it back while an inquiry waits for it. */
+    private boolean mayShare(TxnProposal proposal) {
+        return proposal.decision().isCommit()
+                && !table.dialect().damagesAwaitedRows()
+                && BranchCodec.size(proposal.branches()) <= MAX_BRANCH_BYTES;
+    }
+
+    private static boolean start(Decision decision, Runnable task) {
+        try {
+            decision.threads().execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
+    }
+
+    private void startAlone(Decision decision) {
+        if (!start(decision, () -> writeAlone(decision))) {
+            decision.answer().completeExceptionally(new IllegalStateException("The coordinator is closed"));
+        }
+    }
+
+    private void writeAlone(Decision decision) {
+        var unused = decision.answer()
+                .completeAsync(() -> single.apply(decision.proposal(), decision.facts()), Runnable::run);
+    }
+
+    private void writeGroup(List<Decision> group) {
+        if (group.size() == 1) {
+            writeAlone(group.get(0));
+            return;
+        }
+        try {
+            writeAll(group.stream()
+                    .sorted(Comparator.comparing(each -> each.proposal().gid()))
+                    .toList());
+        } catch (SQLException | RuntimeException e) { // drivers throw both
+            log.debug("{} decisions could not be written together, so each is written alone", group.size(), e);
+        } finally {
+            group.stream().filter(each -> !each.answer().isDone()).forEach(this::startAlone);
+        }
+    }
+
+    private void writeAll(List<Decision> sorted) throws SQLException {
+        List<TxnRecord> commits =
+                sorted.stream().map(each -> LogRules.newRecord(each.proposal())).toList();
+        List<TxnFacts> facts = sorted.stream().map(Decision::facts).toList();
+        if (database.once(session -> table.insertAll(session, commits, facts)) == commits.size()) {
+            for (int i = 0; i < sorted.size(); i++) {
+                sorted.get(i).answer().complete(commits.get(i));
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.coordkit.txn.core;
+
+import io.coordkit.testkit.server.Servers;
+import java.util.UUID;
+
+class PostgreSqlSharedDecisionsTest extends SharedDecisionCases {
+    @Override
+    String newDatabase() {
+        return Servers.shared()
+                .postgreSql()
+                .createDatabase("shared_" + UUID.randomUUID().toString().substring(0, 8));
+    }
+}

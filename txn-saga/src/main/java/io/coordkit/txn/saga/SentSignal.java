@@ -1,0 +1,163 @@
+package io.coordkit.txn.saga;
+
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.saga.SagaSignal;
+import io.coordkit.saga.SignalOutcome;
+import io.coordkit.saga.internal.SagaNames;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.internal.ExactReader;
+import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.TxnCommands;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One signal on its way to a slot. Not thread-safe.
+ *
+ * <p>It reads the saga's row, but never locks or writes it. That would roll back a running step, or deadlock with it. The
+ * row may be out of date, which is safe: an abort is final, and so is the point after which a saga cannot abort.
+ */
+final class SentSignal {
+    private final SagaEngine engine;
+    private final String id;
+    private final SagaSignal<?> signal;
+    private final byte[] bytes;
+
+    /** The saga, if it was waiting for just this signal. */
+    private volatile SagaQueues.@Nullable Candidate waiter;
+
+    <V> SentSignal(SagaEngine engine, String id, SagaSignal<V> signal, V value) {
+        engine.requireOpen();
+        this.engine = engine;
+        this.id = SagaNames.id(id);
+        this.signal = signal;
+        Objects.requireNonNull(value, "value");
+        this.bytes =
+                requireSize(PayloadChecks.writeReadable(signal.codec(), value)).clone();
+    }
+
+    static byte[] requireSize(byte[] value) {
+        if (value.length > SagaSignal.MAX_BYTES) {
+            throw new IllegalArgumentException("The value of a signal may take 64 KiB, but has " + value.length
+                    + " bytes. Store the data elsewhere, and send its key");
+        }
+        return value;
+    }
+
+    /** Works in a transaction, and in auto-commit mode. */
+    SignalOutcome store(Statements sql) throws SQLException {
+        Optional<SagaRow> found = engine.store.sagas().select(sql, false, " WHERE id = ?", id).stream()
+                .findFirst();
+        if (found.isEmpty()) {
+            return SignalOutcome.NO_SUCH_SAGA;
+        }
+        try {
+            return store(sql, found.get(), stepOf(found.get()));
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.CONFLICT) {
+                throw e;
+            }
+            throw new SQLTransactionRollbackException(
+                    this + " cannot be sent in this transaction. Probably another sender or the saga itself has changed"
+                            + " its step since this transaction began. Roll back and repeat, or use READ COMMITTED."
+                            + " Cause: " + SqlFailureKind.reason(e),
+                    e.getSQLState(),
+                    e.getErrorCode(),
+                    e);
+        }
+    }
+
+    private int stepOf(SagaRow saga) {
+        StepList steps = saga.start.steps();
+        int step = steps.indexOf(signal.name());
+        if (step < 0 || !steps.get(step).isSignal()) {
+            throw new IllegalArgumentException(saga + " has no step for the signal '" + signal.name()
+                    + "'. Its signals are "
+                    + steps.entries().stream()
+                            .filter(StepList.Entry::isSignal)
+                            .map(StepList.Entry::name)
+                            .toList());
+        }
+        Optional<String> refusal = new StoredVersion(saga, engine.plans)
+                .codecOf(step)
+                .filter(own -> !own.equals(signal.codec()))
+                .flatMap(own -> WaitStep.refusal(own, bytes).or(() -> lackedProperty(own)));
+        if (refusal.isPresent()) {
+            throw new IllegalArgumentException(this + " was not sent. " + refusal.get());
+        }
+        return step;
+    }
+
+    /** Codecs read leniently, so the step would take a property that the sender calls otherwise for 0. */
+    private <T> Optional<String> lackedProperty(Codec<T> own) {
+        try {
+            return signal.codec() instanceof ExactReader<?> sender
+                            && own instanceof ExactReader
+                            && !sender.hasAllProperties(own.write(own.read(bytes.clone())))
+                    ? Optional.of("Its class lacks a property of the step's class. Give both the same SagaSignal")
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("Its class does not fit the step's class. Give both the same SagaSignal");
+        }
+    }
+
+    private SignalOutcome store(Statements sql, SagaRow saga, int step) throws SQLException {
+        WaitTable waits = engine.store.waits();
+        Optional<WaitSlot> slot = waits.find(sql, saga, step, false); // a repeat needs no lock
+        if (slot.filter(WaitSlot::isOpen).isPresent()) {
+            if (!saga.isGoingForward()) {
+                // Another sender may have seen the saga before its abort. Only the slot can decide between the two.
+                if (waits.close(sql, saga, step)) {
+                    return SignalOutcome.TOO_LATE;
+                }
+            } else if (saga.start.steps().get(step).waiting() == StepList.Waiting.BARE_SIGNAL
+                    && saga.canAbortBefore(step)) {
+                return SignalOutcome.TOO_EARLY;
+            } else if (waits.fill(sql, saga, step, bytes)) {
+                waiter = saga.stepNo == step && !saga.isOwned() && saga.attention.takesSignals()
+                        ? new SagaQueues.Candidate(id, saga.start.run(), saga.epoch, saga.start.plan(), step, "", 0)
+                        : null;
+                return SignalOutcome.ACCEPTED;
+            }
+            slot = waits.find(sql, saga, step, true);
+        }
+        return slot.map(first -> compare(saga, first))
+                .orElse(SignalOutcome.NO_SUCH_SAGA); // the purge deletes the slots first
+    }
+
+    /** The sender refunds a different payment. So a value that may only be written differently must not count as one. */
+    private SignalOutcome compare(SagaRow saga, WaitSlot slot) {
+        if (slot.state() == WaitSlot.State.CLOSED) {
+            return SignalOutcome.TOO_LATE;
+        }
+        byte[] stored = slot.value().toByteArray();
+        Codec<?> own =
+                new StoredVersion(saga, engine.plans).codecOf(slot.step()).orElse(signal.codec());
+        if (StoredVersion.isSameValue(own, stored, bytes)) {
+            return SignalOutcome.REPEATED;
+        }
+        boolean isTyped = slot.state() == WaitSlot.State.FILLED_BY_HAND;
+        if (isTyped || !StoredVersion.isFormatOf(own, stored)) {
+            throw new IllegalStateException(this + " cannot be compared with the stored value, which "
+                    + (isTyped ? "an operator has typed" : "has another format")
+                    + ". It may be a repeat, so it is neither taken nor rejected. Compare the two by hand, and undo this"
+                    + " one only if it stands for another event: " + TxnCommands.saga("show", id, "--data"));
+        }
+        return SignalOutcome.DIFFERENT;
+    }
+
+    /** Call this after the commit of an accepted signal. It only saves time, because scans find the signal too. */
+    void wakeSaga() {
+        engine.dispatcher.signalled(waiter);
+    }
+
+    @Override
+    public String toString() {
+        return "The signal '" + signal.name() + "' for saga '" + id + "'";
+    }
+}

@@ -1,0 +1,59 @@
+package io.coordkit.txn.saga;
+
+import io.coordkit.internal.sql.Statements;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Finds the sagas whose signal has come, for the {@link SagaDispatcher}. A signal stays in its queue for as long as its
+ * saga waits for it. So no wake-up is lost, whichever process dies. Thread-safe.
+ */
+record SignalScan(SagaEngine engine, SagaStore store) {
+
+    /** Returns true if more signals may wait than one scan reads. */
+    boolean scan(Consumer<SagaQueues.Candidate> handOver) {
+        List<String> queues = engine.plans.values().stream()
+                .flatMap(plan -> plan.steps().waits().stream()
+                        .filter(step -> plan.steps().get(step).isSignal()
+                                && plan.pools().get(step).hasRoom())
+                        .map(step -> SagaQueues.waiting(plan.key(), step)))
+                .toList();
+        if (queues.isEmpty()) {
+            return false;
+        }
+        List<WaitTable.News> news = store.call(sql -> store.waits().news(sql, queues));
+        List<WaitTable.News> seen = new ArrayList<>();
+        for (WaitTable.News signal : news) {
+            if (!signal.isAwaited()) {
+                seen.add(signal);
+            } else if (signal.saga().owner().isEmpty()) {
+                handOver.accept(signal.saga());
+            }
+        }
+        if (!seen.isEmpty()) {
+            store.call(sql -> {
+                store.waits().seen(sql, seen);
+                return true;
+            });
+        }
+        return news.size() >= WaitTable.PAGE;
+    }
+
+    /** Lets a claim also leave a signal step, which saves a commit. All unusual cases are left to the task. */
+    void takeWithClaim(Statements sql, SagaPlan<?> plan, SagaChange claim) throws SQLException {
+        SagaRow row = claim.after;
+        if (row.isGoingForward()
+                && row.current().isSignal()
+                && !row.isOverdue()
+                && !row.mustBegin()
+                && !row.needsAttention()
+                && row.attempts == 0) {
+            store.waits()
+                    .find(sql, row, row.stepNo, false)
+                    .filter(slot -> new WaitStep(row, plan.saga().steps().get(row.stepNo), slot).hasReadableSignal())
+                    .ifPresent(slot -> claim.signalled(slot.value().toByteArray()));
+        }
+    }
+}

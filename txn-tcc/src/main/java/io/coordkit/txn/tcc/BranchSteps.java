@@ -1,0 +1,143 @@
+package io.coordkit.txn.tcc;
+
+import static io.coordkit.txn.tcc.BranchAdvice.name;
+
+import io.coordkit.internal.Runbook;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.Advice.Role;
+import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.BranchNotes.Stop;
+import io.coordkit.txn.tcc.TccGuardRow.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Tells operators what to do about a branch, step by step. Work by hand is advised only once the call is stopped. */
+final class BranchSteps {
+    private final StoredBranch branch;
+    private final List<Advice> steps = new ArrayList<>();
+
+    private BranchSteps(StoredBranch branch) {
+        this.branch = branch;
+    }
+
+    static List<Advice> of(StoredBranch branch) {
+        BranchSteps advice = new BranchSteps(branch);
+        if (branch.stored() == State.TRIED) {
+            advice.whileOpen();
+        } else if (branch.canStop()) {
+            advice.steps.add(advice.repeat(Role.RECOMMENDED));
+        } else if (branch.stored().isStopped()) {
+            advice.whileStopped();
+        } else if (branch.notes().settlements > 0) {
+            advice.steps.add(advice.retryTransaction(Role.RECOMMENDED, "If the transaction needs attention, retry it"));
+        }
+        if (branch.canStop()) {
+            advice.steps.add(Advice.of(Role.STOP, "", "If the call can never succeed, stop it before any work by hand")
+                    .by(Advice.STOP, advice.command("stop")));
+        }
+        return List.copyOf(advice.steps);
+    }
+
+    private void whileOpen() {
+        if (branch.notes().failures > 0) {
+            steps.add(retryTransaction(
+                    Role.RECOMMENDED,
+                    "Remove the cause of the last error. The next repeat then ends the branch. If its coordinator has"
+                            + " given up, retry the transaction"));
+        } else if (branch.isOverdue() && branch.notes().history.isEmpty()) {
+            steps.add(Advice.of(
+                    Role.RECOMMENDED,
+                    "",
+                    "Start the participant with asks(...) for the log '" + branch.home()
+                            + "', and a coordinator of that log. The branch then ends as the log says. If that log is"
+                            + " lost, compare the participants' data, and set coordkit.tcc.replaces. "
+                            + Runbook.LOST_LOG.see()));
+        } else {
+            steps.add(retryTransaction(
+                    Role.RECOMMENDED,
+                    "Do no work by hand, because a running participant ends this branch as its log says. If the"
+                            + " transaction needs attention, retry it"));
+        }
+    }
+
+    private void whileStopped() {
+        Operation call = branch.call().orElseThrow();
+        boolean hasChoice = branch.canSettle(true) && branch.canSettle(false);
+        check(
+                branch.isOutside()
+                        ? "Wait until the time limit of the " + name(call)
+                                + " is over. Then look up all keys at the service"
+                        : "Compare your data with what the " + name(call) + " should have done");
+        if (call == Operation.TRY && branch.end().equals(Optional.of(Operation.CANCEL))) {
+            check("The transaction has aborted. If the try took effect, Coordkit cancels it after your report");
+        }
+        if (branch.notes().stop == Stop.LATE_SUCCESS) {
+            check("If an effect exists twice, undo that of the late call by hand");
+        }
+        if (hasChoice) {
+            check(workByHand(call));
+        }
+        String start = hasChoice ? "If " : "Make sure by hand that ";
+        String settle = hasChoice ? ", settle it" : ". Then settle it";
+        if (branch.canSettle(true)) {
+            Advice tookEffect = Advice.of(Role.REPORT, "", start + effect(call) + settle);
+            steps.add(
+                    branch.takesResult()
+                            ? tookEffect
+                                    .by(Advice.TOOK_EFFECT, command("settle", "--took-effect --result RESULT"))
+                                    .hint("RESULT is the try's result, as the participant's codec writes it. For bytes,"
+                                            + " use --result-file. Leave it out if the participant has no results")
+                            : tookEffect.by(Advice.TOOK_EFFECT, command("settle", "--took-effect")));
+        }
+        if (branch.canSettle(false)) {
+            String none = call == Operation.TRY
+                    ? effect(Operation.CANCEL)
+                    : "the reservation is still open, and the " + name(call) + " shall be sent anew";
+            steps.add(Advice.of(Role.REPORT, "", start + none + settle)
+                    .by(Advice.NO_EFFECT, command("settle", "--no-effect")));
+        }
+        steps.add(retryTransaction(Role.AFTERWARDS, "Afterwards, if the transaction needs attention, retry it"));
+        if (branch.canRetry()) {
+            steps.add(repeat(Role.OTHER));
+        }
+    }
+
+    private void check(String text) {
+        steps.add(Advice.of(Role.CHECK, "", text));
+    }
+
+    private Advice repeat(Role role) {
+        return Advice.of(role, "", "If you have removed the cause and have changed no data, repeat the call")
+                .by(Advice.RETRY, command("retry"));
+    }
+
+    private Advice retryTransaction(Role role, String text) {
+        return Advice.of(role, "", text)
+                .by(TxnCommands.retry(branch.gid()))
+                .hint("Use the coordinator's settings")
+                .at(Advice.Item.transaction(branch.gid()));
+    }
+
+    /** Covers the findings that fit neither choice, and the calls that would only fail again. */
+    private static String workByHand(Operation call) {
+        String undo = "Undo by hand what is done twice or only in part";
+        return call == Operation.TRY
+                ? undo
+                : undo + ". If a new " + name(call) + " would fail too, do its work by hand or in another way";
+    }
+
+    private static String effect(Operation call) {
+        return switch (call) {
+            case CONFIRM -> "the confirm's work is done exactly once, and nothing else is reserved";
+            case CANCEL -> "nothing is reserved";
+            default -> "exactly one whole reservation exists";
+        };
+    }
+
+    private String command(String verb, String... choice) {
+        String options = String.join(" ", choice) + " --if-revision " + branch.revision() + " --reason TEXT";
+        return TxnCommands.branch(branch.isOutside(), verb, branch.id(), options.strip());
+    }
+}

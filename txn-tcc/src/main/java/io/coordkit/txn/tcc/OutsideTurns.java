@@ -1,0 +1,81 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.CoordException;
+import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.TryReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the repeats of a slow outside call from using up the threads: they wait for that call. Correctness does not
+ * depend on it. Thread-safe.
+ *
+ * <p>A call may never return. So it is overtaken once its row has a new revision, for example after an operator has
+ * settled it. Repeats do not wait for an overtaken call. The {@link OutsideGuard} notices if it succeeds late.
+ */
+final class OutsideTurns {
+    /** Short, because a repeat blocks a thread while it waits for the earlier call. */
+    private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
+
+    private final RowTransactions database;
+    private final NotesTable table;
+    private final BranchTurns turns = BranchTurns.always();
+
+    /** The calls that are at the outside service, with the revision at which they have begun. */
+    private final Map<BranchCall, Integer> revisions = new ConcurrentHashMap<>();
+
+    OutsideTurns(RowTransactions database, NotesTable table) {
+        this.database = database;
+        this.table = table;
+    }
+
+    /** Runs the work when the earlier calls of this operation have ended. A cancel does not wait for its try. */
+    TryReply inTurn(BranchCall call, Supplier<TryReply> work) {
+        List<Integer> earlier = revisions.entrySet().stream()
+                .filter(running -> running.getKey().operation() == call.operation()
+                        && BranchKey.of(running.getKey()).equals(BranchKey.of(call)))
+                .map(Map.Entry::getValue)
+                .toList();
+        String since = earlier.isEmpty()
+                ? ""
+                : storedRevision(call)
+                        .filter(stored -> earlier.stream().anyMatch(begun -> !begun.equals(stored)))
+                        .map(stored -> " " + stored)
+                        .orElse("");
+        return turns.run(call.gid(), call.branch() + " " + call.operation() + since, MAX_REPEAT_WAIT, work)
+                .orElseThrow(() -> RowTransactions.stillRunning(call));
+    }
+
+    /** Runs the call of the outside service that this row has allowed. */
+    <T> T outside(BranchCall call, OutsideRow row, Supplier<T> work) {
+        int revision = row.notes().revision;
+        revisions.put(call, revision);
+        try {
+            return work.get();
+        } finally {
+            revisions.remove(call, revision);
+        }
+    }
+
+    boolean isOvertaken(BranchCall call) {
+        Integer begun = revisions.get(call);
+        return begun != null
+                && storedRevision(call).filter(stored -> !stored.equals(begun)).isPresent();
+    }
+
+    /** A deleted row has a revision that no call has. Empty if the database fails; the next repeat asks again. */
+    private Optional<Integer> storedRevision(BranchCall call) {
+        try {
+            return Optional.of(database.run(call, sql -> table.find(sql, BranchKey.of(call)))
+                    .map(branch -> branch.notes().revision)
+                    .orElse(-1));
+        } catch (CoordException e) {
+            return Optional.empty();
+        }
+    }
+}

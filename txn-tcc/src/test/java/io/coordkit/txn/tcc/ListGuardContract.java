@@ -1,0 +1,46 @@
+package io.coordkit.txn.tcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnOrigin;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** The contract for a participant whose confirms run in lists. */
+abstract class ListGuardContract extends SqlServerGuardContract {
+    private final AtomicInteger listed = new AtomicInteger();
+
+    @Override
+    protected BranchEndpoint openParticipant(InquiryEndpoint inquiries) {
+        return new InLists(database(), business, this::nextResult, this::receivedResult, inquiries, listed);
+    }
+
+    /** A slow machine may now and then let a confirm run alone. */
+    @Test
+    void theseConfirms_runInLists() {
+        int confirms = 10;
+        try (BranchEndpoint participant = openParticipant(inquiry -> new CompletableFuture<>())) {
+            for (int i = 0; i < confirms; i++) {
+                TxnOrigin origin = new TxnOrigin("home", "first/1", 1, Instant.parse("2200-01-01T00:00:00Z"));
+                String gid = UUID.randomUUID().toString();
+                for (Operation operation : List.of(Operation.TRY, Operation.CONFIRM)) {
+                    participant
+                            .call(new BranchCall(gid, "1", "p", operation, 1, origin, Payload.of(new byte[0]), ""))
+                            .toCompletableFuture()
+                            .join();
+                }
+            }
+        }
+
+        assertThat(listed).hasValueBetween(confirms / 2, confirms);
+    }
+}

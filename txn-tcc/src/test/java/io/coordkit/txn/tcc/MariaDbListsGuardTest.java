@@ -1,0 +1,11 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.BeforeAll;
+
+class MariaDbListsGuardTest extends ListGuardContract {
+    @BeforeAll
+    static void start() {
+        startOnMySql(Servers.shared().mariaDb().createDatabase("guarded_lists"));
+    }
+}
