@@ -42,11 +42,16 @@ abstract class AbortRules extends ProcessRules {
         assertAt(stored, SagaState.COMPENSATING, "c");
         assertThat(List.of(stored.abortCause(), stored.businessCode(), stored.reason()))
                 .containsExactly("refused", "sold-out", "Nothing is left");
-        assertOnlyCalls("a", "b", "c", "d", "undo c");
+        pauseAMoment();
+        assertThat(steps.order()).containsExactly("a", "b", "c", "d", "undo c");
 
         inCompensation.open();
         assertThat(awaitEnd(run, SagaState.COMPENSATED).businessCode()).isEqualTo("sold-out");
-        assertThat(steps.calls).containsExactly("a", "b", "c", "d", "undo c", "undo b", "undo b", "undo a", "undo a");
+        assertThat(steps.order()).containsExactly("a", "b", "c", "d", "undo c", "undo b", "undo a");
+        assertThat(steps.calls)
+                .filteredOn(call -> !List.of("a", "undo a").contains(call))
+                .containsExactly("b", "c", "d", "undo c", "undo b", "undo b");
+        assertThat(effects(id)).containsExactlyInAnyOrder("a", "undo a");
         assertThat(steps.undone).containsOnly(entry("a", "A"), entry("c", "C"));
         assertThat(run.result(a)).hasValue("A");
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Steps that record their calls, and behave as a test tells them. The action of step {@code a} is the call {@code a},
@@ -132,6 +133,18 @@ final class ScriptedSteps implements SagaEndpoint {
     @SuppressWarnings("DoNotCallSuggester") // Scripts call this method in order to throw.
     static void refuse() {
         throw new RefusedException("sold-out", "Nothing is left");
+    }
+
+    /**
+     * Returns the calls in their order, each with its repeats as one entry. In awkward surroundings, a local step may
+     * run again at any time: after a serialization failure, or if its connection was read-only.
+     */
+    List<String> order() {
+        List<String> all = List.copyOf(calls);
+        return IntStream.range(0, all.size())
+                .filter(index -> index == 0 || !all.get(index).equals(all.get(index - 1)))
+                .mapToObj(all::get)
+                .toList();
     }
 
     int count(String call) {

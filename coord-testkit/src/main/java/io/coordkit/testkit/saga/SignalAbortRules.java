@@ -154,8 +154,7 @@ abstract class SignalAbortRules extends SignalRules {
             assertThat(sagas.signal(id, ScriptedSteps.signal(name), name + "!")).isEqualTo(SignalOutcome.ACCEPTED);
         }
         awaitEnd(run, SagaState.COMPENSATED);
-        assertThat(steps.calls)
-                .containsExactly("a", "b", "undo last", "undo early", "undo early", "undo a", "undo used");
+        assertThat(steps.order()).containsExactly("a", "b", "undo last", "undo early", "undo a", "undo used");
         assertThat(effects(id)).containsExactlyInAnyOrder("a", "undo last", "undo early", "undo a", "undo used");
         assertThat(steps.undone)
                 .containsOnly(

@@ -67,8 +67,10 @@ abstract class SignalRules extends AbortRules {
     @InSurroundings
     final void G20_aSignalFromAnyProcess_isALaterStepsResult_onlyIfItsSenderCommits() throws Exception {
         SagaStep<String, String> paid = steps.waitFor("paid", LONG);
-        SagaStep<String, String> ship =
-                SagaStep.local("ship", Codec.text(), (step, input) -> steps.call("ship") + step.result(paid));
+        SagaStep<String, String> ship = SagaStep.local("ship", Codec.text(), (step, input) -> {
+            steps.write(step.connection(), id, "ship");
+            return steps.call("ship") + step.result(paid);
+        });
         Saga<String> saga = saga(1).step(steps.local("a")).step(paid).then(ship);
         SagaRun run = process(saga).start(saga, id, "");
         Sagas sender = bystander();
@@ -81,7 +83,8 @@ abstract class SignalRules extends AbortRules {
             assertThat(sender.signal(connection, id, PAID, "rolled back")).isEqualTo(SignalOutcome.ACCEPTED);
             connection.rollback();
             assertThat(sender.signal(connection, id, PAID, "\u20ac5")).isEqualTo(SignalOutcome.ACCEPTED);
-            assertOnlyCalls("a");
+            pauseAMoment();
+            assertThat(steps.order()).containsExactly("a");
             assertThat(details(sender, id).waitsFor().orElseThrow().isForSignal())
                     .isTrue();
             assertThat(stepStates(sender, id)).containsExactly("done", "waiting", "pending");
@@ -90,7 +93,7 @@ abstract class SignalRules extends AbortRules {
         awaitEnd(run, SagaState.COMPLETED);
         assertThat(run.result(paid)).hasValue("\u20ac5");
         assertThat(run.result(ship)).hasValue("SHIP\u20ac5");
-        assertThat(steps.calls).containsExactly("a", "ship");
+        assertThat(effects(id)).containsExactlyInAnyOrder("a", "ship");
     }
 
     @Test
