@@ -127,6 +127,12 @@ final class Hotel implements AutoCloseable {
                 "the coordinator gives up",
                 Shop.PATIENCE,
                 () -> !kit.tcc().admin().needingAttention(1).isEmpty());
+        // The coordinator marks the transaction without waiting for its other branch. State 2 means confirmed.
+        Patiently.await(
+                "the confirm of the points",
+                Shop.PATIENCE,
+                () -> read("SELECT COUNT(*) FROM coordkit_tcc_guard WHERE state = 2")
+                        .equals("1"));
     }
 
     /** Starts the saga {@code trip-1}, and waits until it needs attention. */
