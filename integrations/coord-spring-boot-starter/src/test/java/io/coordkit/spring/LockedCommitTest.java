@@ -156,7 +156,7 @@ class LockedCommitTest {
             assertThatThrownBy(() -> quick.bean(Stock.class).inOwnTransaction(id, null, hold -> {
                         assertThatThrownBy(() -> {
                                     admin.forceRelease(hold.name(), "it hangs");
-                                    Thread.sleep(5_000);
+                                    Thread.sleep(LockedApplication.MAX_WAIT.toMillis());
                                 })
                                 .isInstanceOf(InterruptedException.class);
                     }))
