@@ -247,6 +247,11 @@ abstract class GuardCases extends GuardedContract {
                 get(begun);
                 WorkGate.close(List.of(mail.gate()), Duration.ZERO);
             }
+            // The close waits only a second for its write, which then continues in the background.
+            Patiently.await(
+                    "the write of the close",
+                    Duration.ofMinutes(1),
+                    () -> !storedDeaths().contains(4));
             assertThat(storedDeaths()).containsExactly(3);
         } finally {
             resume.complete(true);
@@ -286,13 +291,15 @@ abstract class GuardCases extends GuardedContract {
         }
     }
 
-    private List<Integer> storedDeaths() throws SQLException {
+    private List<Integer> storedDeaths() {
         try (Connection connection = database().getConnection()) {
             return Statements.on(connection)
                     .list(
                             row -> row.getInt(1),
                             "SELECT seen FROM coordkit_saga_guard WHERE run_id = ? AND saga_id = '-'",
                             run);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
         }
     }
 }
