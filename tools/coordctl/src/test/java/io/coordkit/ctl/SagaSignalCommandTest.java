@@ -8,12 +8,14 @@ import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.SagaSection;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.txn.Codec;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -147,6 +149,25 @@ class SagaSignalCommandTest extends SagaOperator {
         follow(TOOK_EFFECT);
         awaitEnd(SagaState.COMPENSATED);
         assertThat(booked()).isEqualTo(-15);
+    }
+
+    @Test
+    void compensationThatFailsBeforeCancelAnswers_isNotReportedAsNeverBegun() {
+        refundFails = true;
+        startAsleepWithAnEarlySignal();
+        SagaAdmin slow = (SagaAdmin) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SagaAdmin.class}, (self, method, arguments) -> {
+                    Object result = method.invoke(sagas.admin(), arguments);
+                    if (method.getName().equals("cancel")) {
+                        TxnShop.await("the failed compensation", () -> show().needsAttention());
+                    }
+                    return result;
+                });
+        assertThat(new SagaSection(() -> slow)
+                        .act(new ActionRequest("cancel", "o", "", "ada", "mistake"))
+                        .message())
+                .contains("already needs attention", "signal is compensated too", "saga show o")
+                .doesNotContain("Nothing is compensated");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -240,15 +241,7 @@ public final class SagaSection implements Section, StoredValues {
                             settle(sagas, order),
                             id,
                             "is settled. To see how it continues, run: " + TxnCommands.saga("show", id));
-                case CANCEL ->
-                    done(
-                            sagas.cancel(id, saga.revision(), who, why),
-                            id,
-                            sagas.show(id).filter(SagaDetails::needsAttention).isPresent()
-                                    ? "is cancelled, but stays stopped. Nothing is compensated until you resume or settle its call. See: "
-                                            + TxnCommands.saga("show", id)
-                                    : "is cancelled. A running process, or the next one that starts, compensates its steps"
-                                            + SagaAdvice.afterCancel(saga));
+                case CANCEL -> done(sagas.cancel(id, saga.revision(), who, why), id, cancelled(saga, sagas.show(id)));
                 case ABANDON ->
                     done(
                             sagas.abandon(id, saga.revision(), who, why),
@@ -264,6 +257,19 @@ public final class SagaSection implements Section, StoredValues {
         } catch (IllegalStateException e) { // also if the pivot has begun meanwhile, which keeps the revision
             return new ActionResult(Kind.REFUSED, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** By the time of the second look, a compensation may already have run and failed. */
+    private static String cancelled(SagaDetails before, Optional<SagaDetails> after) {
+        Optional<Instant> attentionSince = after.flatMap(SagaDetails::attentionSince);
+        String see = " See: " + TxnCommands.saga("show", before.id());
+        if (attentionSince.isEmpty()) {
+            return "is cancelled. A running process, or the next one that starts, compensates its steps"
+                    + SagaAdvice.afterCancel(before);
+        }
+        return attentionSince.equals(before.attentionSince())
+                ? "is cancelled, but stays stopped. Nothing is compensated until you resume or settle its call." + see
+                : "is cancelled, and already needs attention" + SagaAdvice.afterCancel(before) + "." + see;
     }
 
     /** Uses only the revision that the operator saw, because a check says nothing about later calls. */
