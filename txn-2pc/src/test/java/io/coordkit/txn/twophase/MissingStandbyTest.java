@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.assertAborted;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
@@ -76,12 +77,8 @@ class MissingStandbyTest {
         TwoPhase coordinator = shop.coordinator(shop.source(), false);
         loseStandby();
 
-        Outcome<String> outcome = coordinator
-                .begin("one")
-                .timeout(Duration.ofSeconds(2))
-                .run(tx -> write(tx, "SET LOCAL synchronous_commit = off", insert("a")));
+        assertAborted(coordinator, Duration.ofSeconds(2), "SET LOCAL synchronous_commit = off", insert("a"));
 
-        assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
         waitFor("");
         Patiently.await(
                 "the branch is rolled back",

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.txn.twophase.TestShop.assertAborted;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static io.coordkit.txn.twophase.TestShop.write;
@@ -179,10 +180,8 @@ class PostgreSqlRoundTripsTest {
     void aSlowDeferredTrigger_isEndedAtTheTimeout(boolean isLate) throws Exception {
         TwoPhase coordinator = withTrigger("PERFORM pg_sleep(600)", isLate);
 
-        Outcome<String> outcome =
-                coordinator.begin("one").timeout(Duration.ofSeconds(1)).run(tx -> write(tx, insert("a")));
+        assertAborted(coordinator, Duration.ofSeconds(1), insert("a"));
 
-        assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
         shop.execute("SET lock_timeout = '10s'", "DROP TRIGGER late ON item"); // waits for the branch's locks
         assertThat(shop.items()).isEmpty();
     }

@@ -1,5 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
@@ -9,6 +11,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TwoPhaseTransaction;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -128,6 +132,28 @@ final class TestShop implements AutoCloseable {
 
     static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body) throws InterruptedException {
         return coordinator.begin(gid).timeout(PATIENCE).awaitPhase2(PATIENCE).run(body);
+    }
+
+    /**
+     * Asserts that a transaction with these statements is aborted. On a stalled machine, a short timeout may pass
+     * in the body. The transaction is then rolled back too, but its run throws the body's failure.
+     */
+    static void assertAborted(TwoPhase coordinator, Duration timeout, String... statements)
+            throws InterruptedException {
+        AtomicBoolean hasWritten = new AtomicBoolean();
+        long began = System.nanoTime();
+        try {
+            Outcome<String> outcome = coordinator.begin("one").timeout(timeout).run(tx -> {
+                write(tx, statements);
+                hasWritten.set(true);
+                return "done";
+            });
+            assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
+        } catch (TxnException e) {
+            if (hasWritten.get() || System.nanoTime() - began < timeout.toNanos()) {
+                throw e;
+            }
+        }
     }
 
     /** Runs statements in the transaction, and returns "done". */
