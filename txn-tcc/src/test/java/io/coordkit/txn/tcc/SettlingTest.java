@@ -28,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +67,18 @@ class SettlingTest {
 
     private String send(Operation operation) {
         return BranchCalls.begin(participant, "shop/order", operation, 2).join();
+    }
+
+    /** Beside a hanging call, a repeat fails as busy if it takes 2 s. It is then sent again, as by a coordinator. */
+    private String overtake(Operation operation) {
+        AtomicReference<String> answer = new AtomicReference<>("failed");
+        AtomicInteger attempt = new AtomicInteger(2);
+        Patiently.await("an answer beside the hanging call", LONG, () -> {
+            answer.set(BranchCalls.begin(participant, "shop/order", operation, attempt.incrementAndGet())
+                    .join());
+            return !"failed".equals(answer.get());
+        });
+        return String.valueOf(answer.get());
     }
 
     private void fail(Operation operation, boolean afterEffect) {
@@ -222,7 +236,7 @@ class SettlingTest {
         stop();
         settleWithResult(operation, tookEffect);
 
-        assertThat(send(operation)).isEqualTo("done");
+        assertThat(overtake(operation)).isEqualTo("done");
         assertThat(branch().state())
                 .isEqualTo(operation == TRY ? "open" : operation == CONFIRM ? "confirmed" : "cancelled");
 
@@ -239,7 +253,7 @@ class SettlingTest {
         assertThat(service.payments()).isZero();
 
         stop();
-        assertThat(send(CONFIRM)).isEqualTo("HEURISTIC");
+        assertThat(overtake(CONFIRM)).isEqualTo("HEURISTIC");
         admin.retry(ID, branch().revision(), "ada", "it is up");
         assertThat(send(CONFIRM)).isEqualTo("done");
 
