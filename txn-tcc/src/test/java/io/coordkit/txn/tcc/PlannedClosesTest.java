@@ -36,14 +36,17 @@ class PlannedClosesTest {
             byte[] notes = "runner a\nrunner b\nrunner c".getBytes(StandardCharsets.UTF_8);
             Jdbi.create(pool).useHandle(sql -> sql.execute("UPDATE coordkit_tcc_guard SET notes = ?", (Object) notes));
 
-            try (HikariDataSource own = OutsideDatabase.open(url, 4);
-                    GuardedParticipant closing = open(own, () -> {
-                        begun.complete(true);
-                        resume.join();
-                    })) {
-                var unused = BranchCalls.begin(closing, "order", CONFIRM, 2);
-                Patiently.await("the confirm", LONG, begun::isDone);
-                WorkGate.close(WorkGate.of(List.of(closing)), Duration.ZERO);
+            try (HikariDataSource own = OutsideDatabase.open(url, 4)) {
+                try (GuardedParticipant closing = open(own, () -> {
+                    begun.complete(true);
+                    resume.join();
+                })) {
+                    var unused = BranchCalls.begin(closing, "order", CONFIRM, 2);
+                    Patiently.await("the confirm", LONG, begun::isDone);
+                    WorkGate.close(WorkGate.of(List.of(closing)), Duration.ZERO);
+                }
+                // The close waits only 1 s for this write, which needs the pool.
+                Patiently.await("the close is stored", LONG, () -> hasStoredClose(pool));
             } finally {
                 resume.complete(true);
             }
@@ -54,6 +57,14 @@ class PlannedClosesTest {
                     .hasSize(4)
                     .contains("a", "b", "c");
         }
+    }
+
+    private static boolean hasStoredClose(DataSource pool) {
+        return !Jdbi.create(pool)
+                .withHandle(sql -> sql.select("SELECT process FROM coordkit_tcc_closed")
+                        .mapTo(String.class)
+                        .list())
+                .isEmpty();
     }
 
     private static GuardedParticipant open(DataSource pool, Runnable confirm) {
