@@ -36,6 +36,7 @@ final class InLists implements BranchEndpoint {
             Supplier<byte[]> nextResult,
             Consumer<byte @Nullable []> received,
             InquiryEndpoint inquiries,
+            int threads,
             AtomicInteger listed) {
         TccSteps<String, byte[]> steps = TccSteps.of(
                 (step, payload) -> {
@@ -68,7 +69,7 @@ final class InLists implements BranchEndpoint {
                         source,
                         ParticipantType.of("participant-" + UUID.randomUUID(), Codec.text(), Codec.bytes()),
                         steps)
-                .threads(16)
+                .threads(threads)
                 .reservationTtl(Duration.ofSeconds(1))
                 .asks("home", inquiries)
                 .open();

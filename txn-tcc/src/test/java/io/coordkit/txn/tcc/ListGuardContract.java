@@ -21,14 +21,21 @@ abstract class ListGuardContract extends SqlServerGuardContract {
 
     @Override
     protected BranchEndpoint openParticipant(InquiryEndpoint inquiries) {
-        return new InLists(database(), business, this::nextResult, this::receivedResult, inquiries, listed);
+        return inLists(inquiries, 16);
     }
 
-    /** A slow machine may now and then let a confirm run alone. */
+    private BranchEndpoint inLists(InquiryEndpoint inquiries, int threads) {
+        return new InLists(database(), business, this::nextResult, this::receivedResult, inquiries, threads, listed);
+    }
+
+    /**
+     * The first companion keeps the only thread until the others wait. With more threads, a confirm runs alone after a
+     * pause of 20 ms. A list may still give up now and then, if a stalled sweep keeps one of its rows locked.
+     */
     @Test
     void theseConfirms_runInLists() {
         int confirms = 10;
-        try (BranchEndpoint participant = openParticipant(inquiry -> new CompletableFuture<>())) {
+        try (BranchEndpoint participant = inLists(inquiry -> new CompletableFuture<>(), 1)) {
             for (int i = 0; i < confirms; i++) {
                 TxnOrigin origin = new TxnOrigin("home", "first/1", 1, Instant.parse("2200-01-01T00:00:00Z"));
                 String gid = UUID.randomUUID().toString();
