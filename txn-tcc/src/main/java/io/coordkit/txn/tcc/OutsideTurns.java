@@ -6,9 +6,10 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -26,8 +27,13 @@ final class OutsideTurns {
     private final NotesTable table;
     private final BranchTurns turns = BranchTurns.always();
 
-    /** The calls that are at the outside service, with the revision at which they have begun. */
-    private final Map<BranchCall, Integer> revisions = new ConcurrentHashMap<>();
+    private final Set<Running> running = ConcurrentHashMap.newKeySet();
+
+    /**
+     * A call that is at the outside service, with the revision at which it has begun. The call alone would be no key,
+     * because all calls after an inquiry are equal.
+     */
+    private record Running(BranchCall call, int revision) {}
 
     OutsideTurns(RowTransactions database, NotesTable table) {
         this.database = database;
@@ -36,11 +42,8 @@ final class OutsideTurns {
 
     /** Runs the work when the earlier calls of this operation have ended. A cancel does not wait for its try. */
     TryReply inTurn(BranchCall call, Supplier<TryReply> work) {
-        List<Integer> earlier = revisions.entrySet().stream()
-                .filter(running -> running.getKey().operation() == call.operation()
-                        && BranchKey.of(running.getKey()).equals(BranchKey.of(call)))
-                .map(Map.Entry::getValue)
-                .toList();
+        List<Integer> earlier = revisions(other ->
+                other.operation() == call.operation() && BranchKey.of(other).equals(BranchKey.of(call)));
         String since = earlier.isEmpty()
                 ? ""
                 : storedRevision(call)
@@ -53,19 +56,28 @@ final class OutsideTurns {
 
     /** Runs the call of the outside service that this row has allowed. */
     <T> T outside(BranchCall call, OutsideRow row, Supplier<T> work) {
-        int revision = row.notes().revision;
-        revisions.put(call, revision);
+        Running begun = new Running(call, row.notes().revision);
+        running.add(begun);
         try {
             return work.get();
         } finally {
-            revisions.remove(call, revision);
+            running.remove(begun);
         }
     }
 
     boolean isOvertaken(BranchCall call) {
-        Integer begun = revisions.get(call);
-        return begun != null
-                && storedRevision(call).filter(stored -> !stored.equals(begun)).isPresent();
+        List<Integer> begun = revisions(call::equals);
+        return !begun.isEmpty()
+                && storedRevision(call)
+                        .filter(stored -> !begun.contains(stored))
+                        .isPresent();
+    }
+
+    private List<Integer> revisions(Predicate<BranchCall> which) {
+        return running.stream()
+                .filter(each -> which.test(each.call()))
+                .map(Running::revision)
+                .toList();
     }
 
     /** A deleted row has a revision that no call has. Empty if the database fails; the next repeat asks again. */

@@ -262,6 +262,22 @@ class SettlingTest {
         assertThat(service.payments()).isOne();
     }
 
+    /** All calls after an inquiry are equal, as those of this test are. */
+    @Test
+    void aHangingCall_staysOvertaken_afterAnEqualCallHasFailed() {
+        send(TRY);
+        CompletableFuture<String> late = pause(participant, CONFIRM);
+        stop();
+        admin.retry(ID, branch().revision(), "ada", "it is up");
+        fail(CONFIRM, false);
+
+        assertThat(overtake(CONFIRM)).isEqualTo("done");
+
+        resume.countDown();
+        assertThat(late.join()).isEqualTo("done");
+        assertThat(service.payments()).isOne();
+    }
+
     @Test
     void aTryThatMayHaveVotedYes_orAnEnd_cannotBeTakenBack() {
         send(TRY);
