@@ -134,7 +134,7 @@ final class Rules {
         loser.accept(Shop.update(mine));
         try (Connection other = shop.lock(theirs);
                 Statement statement = other.createStatement()) {
-            statement.execute(shop.server.winDeadlock(theirs));
+            statement.execute(shop.server.winDeadlock());
             CompletableFuture<?> winner = Cell.async(() -> statement.execute(Shop.update(mine)));
             Patiently.await("the other transaction waits", Shop.PATIENCE, () -> shop.isAwaited(mine));
             Throwable caught = catchThrowable(() -> loser.accept(Shop.update(theirs)));

@@ -17,8 +17,11 @@ enum Server {
         String url = this == POSTGRESQL
                 ? Servers.shared().postgreSql().createDatabase(name) + "&options=-c%20deadlock_timeout=50ms"
                 : Servers.shared().mariaDb().createDatabase(name);
-        new JdbcTemplate(new DriverManagerDataSource(url))
-                .execute("CREATE TABLE account (id VARCHAR(64) PRIMARY KEY, effects INT)");
+        JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
+        sql.execute("CREATE TABLE account (id VARCHAR(64) PRIMARY KEY, effects INT)");
+        if (this == MARIADB) {
+            sql.execute("CREATE TABLE ballast (n INT)");
+        }
         return url;
     }
 
@@ -33,10 +36,13 @@ enum Server {
                 : "SELECT 1 FROM information_schema.processlist WHERE info LIKE ?";
     }
 
-    /** Makes the open transaction win its next deadlock. */
-    String winDeadlock(String id) {
+    /**
+     * Makes the open transaction win its next deadlock. MariaDB spares the transaction that has written more rows. Among
+     * the accounts, these rows would split a page. That can extend the loser's lock to a gap, for which they would wait.
+     */
+    String winDeadlock() {
         return this == POSTGRESQL
                 ? "SET deadlock_timeout = '5min'"
-                : "INSERT INTO account SELECT CONCAT('" + id + " ', seq), 0 FROM seq_1_to_100";
+                : "INSERT INTO ballast SELECT seq FROM seq_1_to_100";
     }
 }
