@@ -239,19 +239,23 @@ abstract class GuardCases extends GuardedContract {
             resume.join();
         };
         try {
+            long closeBegan;
             try (GuardedSagaParticipant mail = GuardedSagaParticipant.on(database(), MAIL, (step, text) -> null, hangs)
                     .open()) {
                 get(mail.act(call));
                 storeDeaths("compensate", 3);
                 var unused = mail.compensate(call.withRepeat(true));
                 get(begun);
+                closeBegan = System.nanoTime();
                 WorkGate.close(List.of(mail.gate()), Duration.ZERO);
             }
-            // The close waits only a second for its write, which then continues in the background.
-            Patiently.await(
-                    "the write of the close",
-                    Duration.ofMinutes(1),
-                    () -> !storedDeaths().contains(4));
+            // A close waits up to 1 s for its write. Only after that does the write continue in the background.
+            if (System.nanoTime() - closeBegan >= Duration.ofSeconds(1).toNanos()) {
+                Patiently.await(
+                        "the write of the close",
+                        Duration.ofMinutes(1),
+                        () -> !storedDeaths().contains(4));
+            }
             assertThat(storedDeaths()).containsExactly(3);
         } finally {
             resume.complete(true);
