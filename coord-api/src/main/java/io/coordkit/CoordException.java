@@ -1,7 +1,7 @@
 package io.coordkit;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.coordkit;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.saga.SagaAdmin;

@@ -88,7 +88,7 @@ class ArchitectureTest {
                         && !hasParameter(access, ThreadFactory.class))
                 || (calls(access, ThreadPoolExecutor.class, "<init>") && !hasParameter(access, ThreadFactory.class)));
 
-        assertThat(creators).containsExactly("internal.Threads");
+        assertThat(creators).containsExactly("internal.concurrent.Threads");
     }
 
     @Test

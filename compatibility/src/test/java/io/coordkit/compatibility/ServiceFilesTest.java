@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
-import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.classpath.ServiceFiles;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;

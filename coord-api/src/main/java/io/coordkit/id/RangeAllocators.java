@@ -4,8 +4,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.id.spi.RangeAllocatorProvider;
-import io.coordkit.internal.VersionConflict;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.classpath.VersionConflict;
 import java.util.Optional;
 
 /** Opens {@link RangeAllocator}s by URI. */

@@ -1,6 +1,7 @@
 package io.coordkit.internal;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.classpath.VersionConflict;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;

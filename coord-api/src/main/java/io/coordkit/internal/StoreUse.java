@@ -1,6 +1,8 @@
 package io.coordkit.internal;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.sql.JdbcUrl;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.coordkit.internal;
 
+import io.coordkit.internal.concurrent.SharedPoll;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;

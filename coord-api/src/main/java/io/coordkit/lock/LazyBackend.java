@@ -1,6 +1,6 @@
 package io.coordkit.lock;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;

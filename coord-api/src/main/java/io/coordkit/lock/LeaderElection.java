@@ -1,8 +1,8 @@
 package io.coordkit.lock;
 
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -3,7 +3,7 @@ package io.coordkit.lock;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.internal.engine.LockArguments;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;

@@ -1,6 +1,6 @@
 package io.coordkit.lock;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.SystemScheduler;

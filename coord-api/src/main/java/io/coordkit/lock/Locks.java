@@ -7,7 +7,7 @@ import io.coordkit.config.internal.LockSetting;
 import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.observe.CoordObserver;

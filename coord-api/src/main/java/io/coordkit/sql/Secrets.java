@@ -1,5 +1,7 @@
 package io.coordkit.sql;
 
+import io.coordkit.internal.logging.SecretMasking;
+
 /**
  * Internal: replaces passwords and other secrets in messages by {@code ***}.
  *
@@ -11,11 +13,11 @@ public final class Secrets {
 
     /** Returns the text with {@code ***} in place of its secrets. */
     public static String hide(String text) {
-        return io.coordkit.internal.SecretMasking.hide(text);
+        return SecretMasking.hide(text);
     }
 
     /** Returns the failure itself if its messages contain no secrets, and otherwise a copy without them. */
     public static Throwable hide(Throwable failure) {
-        return io.coordkit.internal.SecretMasking.hide(failure);
+        return SecretMasking.hide(failure);
     }
 }

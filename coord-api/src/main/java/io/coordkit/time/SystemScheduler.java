@@ -1,7 +1,7 @@
 package io.coordkit.time;
 
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;

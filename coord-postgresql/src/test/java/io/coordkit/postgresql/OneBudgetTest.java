@@ -12,8 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
-import io.coordkit.internal.FairShares;
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.admission.FairShares;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.lock.Hold;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;

@@ -2,8 +2,8 @@ package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.ServiceFiles;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.classpath.ServiceFiles;
+import io.coordkit.internal.classpath.VersionConflict;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

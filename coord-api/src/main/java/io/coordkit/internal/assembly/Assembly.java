@@ -2,10 +2,10 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.Coordkit;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.LazyStoreConnection;
 import io.coordkit.internal.StoreUse;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.concurrent.LazyStoreConnection;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.Sagas;

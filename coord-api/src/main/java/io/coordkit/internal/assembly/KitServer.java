@@ -2,9 +2,9 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.ServiceFiles;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.classpath.ServiceFiles;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.AttachedStages;

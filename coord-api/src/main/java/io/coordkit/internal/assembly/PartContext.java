@@ -2,9 +2,9 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.CommonSetting;
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.internal.StoreUse;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.Statements;
 import java.sql.SQLException;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;

@@ -1,9 +1,9 @@
 package io.coordkit.internal.assembly;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Stores;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Destination;

@@ -1,7 +1,7 @@
 package io.coordkit.internal.budget;
 
-import io.coordkit.internal.FairShares;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.FairShares;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * calls, outside calls and Coordkit's short statements take no place. Thread-safe.
  *
  * <p>A call asks for its place once it has a thread. So few calls wait here, and the long queues stay with {@link
- * io.coordkit.internal.FairShares}. A free place goes to the kind that uses the fewest, within the {@link BudgetLimits}.
+ * io.coordkit.internal.admission.FairShares}. A free place goes to the kind that uses the fewest, within the
+ * {@link BudgetLimits}.
  *
  * <p>Two calls may pass these limits, and then prefer the spare connection. One is a {@link Nesting nested} call, if no
  * other of its depth runs: the calls that have the places may all be waiting for it. The other is one step of a further

@@ -1,10 +1,10 @@
 package io.coordkit.internal.hook;
 
 import io.coordkit.StepHook;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.TxnException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.coordkit.internal.tls;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.coordkit.lock.spi;
 
-import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
+import io.coordkit.lock.internal.LockPages;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

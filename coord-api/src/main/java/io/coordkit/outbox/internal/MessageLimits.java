@@ -1,6 +1,6 @@
 package io.coordkit.outbox.internal;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.Codec;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.coordkit.outbox.internal;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.util.concurrent.CompletableFuture;

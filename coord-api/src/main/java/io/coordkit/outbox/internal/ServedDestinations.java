@@ -1,11 +1,11 @@
 package io.coordkit.outbox.internal;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Throttle;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.ParticipantBusyException;

@@ -1,6 +1,6 @@
 package io.coordkit.saga.internal;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.regex.Pattern;
 

@@ -1,8 +1,8 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.ParticipantBusyException;
 import java.sql.BatchUpdateException;

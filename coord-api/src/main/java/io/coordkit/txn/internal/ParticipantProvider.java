@@ -2,7 +2,7 @@ package io.coordkit.txn.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.ServiceFiles;
+import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.saga.spi.SagaProvider;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;

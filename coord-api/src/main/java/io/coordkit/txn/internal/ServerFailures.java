@@ -1,6 +1,6 @@
 package io.coordkit.txn.internal;
 
-import io.coordkit.internal.Throttle;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.internal;
 
-import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.txn.ParticipantBusyException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.internal;
 
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TxnException;

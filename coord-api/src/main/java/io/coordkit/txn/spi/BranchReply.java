@@ -1,7 +1,7 @@
 package io.coordkit.txn.spi;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

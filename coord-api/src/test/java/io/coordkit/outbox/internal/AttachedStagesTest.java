@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;

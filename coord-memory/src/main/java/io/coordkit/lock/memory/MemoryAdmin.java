@@ -1,9 +1,9 @@
 package io.coordkit.lock.memory;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
+import io.coordkit.lock.internal.LockPages;
 import io.coordkit.lock.memory.MemoryRequest.LockKey;
 import io.coordkit.lock.memory.MemoryStore.Reply;
 import io.coordkit.lock.spi.AdminBackend;

@@ -1,8 +1,8 @@
 package io.coordkit.id.segment;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;

@@ -4,7 +4,7 @@ import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerWindow;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import java.time.Duration;

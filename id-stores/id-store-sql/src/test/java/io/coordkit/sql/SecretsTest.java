@@ -7,7 +7,7 @@ import io.coordkit.CoordException;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlRangeOptions;
 import io.coordkit.id.sql.SqlWorkerLeases;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.testkit.server.FreePort;
 import java.io.PrintWriter;
 import java.io.StringWriter;

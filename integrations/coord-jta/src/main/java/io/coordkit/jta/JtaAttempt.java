@@ -1,6 +1,6 @@
 package io.coordkit.jta;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.EnlistingPool;
 import io.coordkit.txn.RefusedException;

@@ -3,7 +3,7 @@ package io.coordkit.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.outbox.Inbox;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

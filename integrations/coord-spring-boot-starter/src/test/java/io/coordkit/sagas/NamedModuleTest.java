@@ -2,7 +2,7 @@ package io.coordkit.sagas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import java.io.InputStream;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;

@@ -11,7 +11,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
 import io.coordkit.StepHook;
-import io.coordkit.internal.FairShares;
+import io.coordkit.internal.admission.FairShares;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaRun;

@@ -9,7 +9,7 @@ import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.web.ConsoleHandler;
 import io.coordkit.console.internal.web.ConsoleRequest;
 import io.coordkit.console.internal.web.ConsoleResponse;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;

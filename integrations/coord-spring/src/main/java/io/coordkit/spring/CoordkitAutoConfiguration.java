@@ -2,8 +2,8 @@ package io.coordkit.spring;
 
 import io.coordkit.Coordkit;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartKey;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;

@@ -2,13 +2,13 @@ package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.id.IdGenerator;
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.Stores;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.lock.LockClient;
 import io.coordkit.observe.CoordObserver;

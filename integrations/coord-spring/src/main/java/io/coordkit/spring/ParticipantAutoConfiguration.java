@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.spring.internal.participant.BeanParticipants;
 import io.coordkit.spring.internal.participant.ParticipantOpener;

@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
 import java.util.StringJoiner;

@@ -2,7 +2,7 @@ package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.SpringSetting;
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;

@@ -1,8 +1,8 @@
 package io.coordkit.lock.etcd;
 
-import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
+import io.coordkit.lock.internal.LockPages;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.etcd.jetcd.ByteSequence;

@@ -1,7 +1,7 @@
 package io.coordkit.lock.etcd;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.etcd.jetcd.ByteSequence;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.etcd.internal.EtcdAddress;
 import io.coordkit.etcd.internal.EtcdConnection;
 import io.coordkit.etcd.internal.EtcdVersion;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;

@@ -1,7 +1,7 @@
 package io.coordkit.lock.etcd;
 
 import io.coordkit.etcd.internal.EtcdFailures;
-import io.coordkit.internal.CallTimeouts;
+import io.coordkit.internal.concurrent.CallTimeouts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

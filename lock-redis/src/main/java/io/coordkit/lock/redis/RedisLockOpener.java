@@ -3,7 +3,7 @@ package io.coordkit.lock.redis;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.TlsSettings;
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;

@@ -1,7 +1,7 @@
 package io.coordkit.lock.redis;
 
-import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockPage;
+import io.coordkit.lock.internal.LockPages;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.ScanPosition;

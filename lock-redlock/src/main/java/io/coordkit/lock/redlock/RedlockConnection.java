@@ -2,7 +2,7 @@ package io.coordkit.lock.redlock;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.TlsSettings;
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;

@@ -1,6 +1,6 @@
 package io.coordkit.lock.redlock;
 
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.lock.redlock.RedlockRenewals.Vote;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.coordkit.lock.redlock;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.TlsSettings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.LockSetting;
 import io.coordkit.config.internal.StoreSetting;
-import io.coordkit.internal.KeyPrefix;
-import io.coordkit.internal.TlsKeys;
+import io.coordkit.config.internal.TlsKeys;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.redis.internal.RedisAddress;

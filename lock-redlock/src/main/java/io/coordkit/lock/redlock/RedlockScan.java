@@ -1,7 +1,7 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.LockPages;
+import io.coordkit.lock.internal.LockPages;
 import io.coordkit.redis.internal.ScanPosition;
 import java.math.BigInteger;
 import java.util.List;

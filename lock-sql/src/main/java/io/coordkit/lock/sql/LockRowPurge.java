@@ -1,6 +1,6 @@
 package io.coordkit.lock.sql;
 
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.time.Duration;

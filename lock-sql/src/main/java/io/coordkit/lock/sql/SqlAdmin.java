@@ -1,10 +1,10 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.LockPages;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
+import io.coordkit.lock.internal.LockPages;
 import io.coordkit.lock.spi.AdminBackend;
 import java.sql.ResultSet;
 import java.sql.SQLException;

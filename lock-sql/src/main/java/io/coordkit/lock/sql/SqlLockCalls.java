@@ -1,7 +1,7 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.CallTimeouts;
+import io.coordkit.internal.concurrent.CallTimeouts;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.NoConnectionException;
 import io.coordkit.jdbc.internal.SqlExecutor;

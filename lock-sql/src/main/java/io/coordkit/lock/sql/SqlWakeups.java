@@ -1,10 +1,10 @@
 package io.coordkit.lock.sql;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;

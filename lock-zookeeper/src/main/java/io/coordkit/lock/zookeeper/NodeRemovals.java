@@ -1,6 +1,6 @@
 package io.coordkit.lock.zookeeper;
 
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.time.Scheduler;
 import java.time.Duration;
 import java.util.Set;

@@ -4,9 +4,9 @@ import static io.coordkit.lock.zookeeper.ZooKeeperCalls.code;
 import static io.coordkit.lock.zookeeper.ZooKeeperCalls.requireOk;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
+import io.coordkit.lock.internal.LockPages;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.coordkit.lock.zookeeper;
 
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.zookeeper.internal.SessionTimeouts;
 import io.coordkit.zookeeper.internal.ZooKeeperChecks;
 import java.time.Duration;

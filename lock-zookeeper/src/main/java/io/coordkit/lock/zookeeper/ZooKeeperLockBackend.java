@@ -1,8 +1,8 @@
 package io.coordkit.lock.zookeeper;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.CallTimeouts;
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.internal.concurrent.CallTimeouts;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;

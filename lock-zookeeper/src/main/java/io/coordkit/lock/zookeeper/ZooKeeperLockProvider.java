@@ -1,8 +1,8 @@
 package io.coordkit.lock.zookeeper;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.LockSetting;
-import io.coordkit.internal.KeyPrefix;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;

@@ -2,7 +2,7 @@ package io.coordkit.samples.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.Payload;
 import java.io.IOException;
 import java.io.InputStream;

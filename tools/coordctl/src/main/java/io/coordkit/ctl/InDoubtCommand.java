@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.ItemDetail;
 import io.coordkit.console.internal.PreparedSection;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.console.internal.ShownValue;
 import io.coordkit.console.internal.ShownValue.Form;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.StoredValues.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;

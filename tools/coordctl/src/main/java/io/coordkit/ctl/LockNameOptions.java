@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.console.internal.LockKind;
 import io.coordkit.console.internal.LockSection;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

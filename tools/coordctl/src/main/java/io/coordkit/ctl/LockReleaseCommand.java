@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.LockSection;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.redis.internal.RedisFailure;
 import java.util.Optional;

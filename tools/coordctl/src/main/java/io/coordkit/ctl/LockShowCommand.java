@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.console.internal.LockSection;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.internal.LogAccess;

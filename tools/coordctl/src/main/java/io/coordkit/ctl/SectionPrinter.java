@@ -9,7 +9,7 @@ import io.coordkit.console.internal.SectionPage;
 import io.coordkit.console.internal.SectionQuery;
 import io.coordkit.console.internal.SectionRow;
 import io.coordkit.ctl.CommonOptions.Format;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.StoredValues;
 import java.util.LinkedHashMap;
 import java.util.List;

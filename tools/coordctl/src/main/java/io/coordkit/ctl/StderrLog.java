@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.logging.Handler;

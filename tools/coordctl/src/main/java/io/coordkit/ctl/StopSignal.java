@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells a command of SIGTERM, SIGINT or SIGHUP, and keeps the process alive until this object is closed. */

@@ -3,7 +3,7 @@ package io.coordkit.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

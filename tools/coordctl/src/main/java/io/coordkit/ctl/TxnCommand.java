@@ -3,7 +3,7 @@ package io.coordkit.ctl;
 import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.ActionResult;
 import io.coordkit.console.internal.TransactionSection;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

@@ -11,7 +11,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.ctl.TxnShop.Store;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;

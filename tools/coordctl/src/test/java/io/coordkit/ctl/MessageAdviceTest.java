@@ -3,8 +3,8 @@ package io.coordkit.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;

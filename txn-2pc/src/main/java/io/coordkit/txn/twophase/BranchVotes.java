@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.core.internal.QueuedCall;

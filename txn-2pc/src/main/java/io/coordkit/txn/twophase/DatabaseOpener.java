@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.util.ArrayList;
 import java.util.Collection;

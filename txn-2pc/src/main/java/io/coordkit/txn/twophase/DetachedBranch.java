@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;

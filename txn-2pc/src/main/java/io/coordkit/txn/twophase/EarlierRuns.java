@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;

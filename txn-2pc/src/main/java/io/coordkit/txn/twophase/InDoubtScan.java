@@ -1,9 +1,9 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Runbook;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.InDoubt;
 import io.coordkit.txn.TxnException;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.TxnCommands;

@@ -2,9 +2,9 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.TwoPhaseSetting;
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.InDoubt;

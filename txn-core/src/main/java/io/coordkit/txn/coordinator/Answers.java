@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchReply;

@@ -1,10 +1,10 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.FairShares;
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.admission.FairShares;
+import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.budget.Nesting;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler.Scheduled;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnAdmin;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;

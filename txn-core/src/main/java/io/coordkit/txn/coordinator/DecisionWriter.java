@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.core.internal.sql.CallerWork;
 import io.coordkit.txn.spi.TransactionalLog;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.TransactionalLog.Work;

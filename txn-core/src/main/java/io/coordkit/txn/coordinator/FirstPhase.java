@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.LogContext;
 import io.coordkit.internal.budget.Nesting;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.coordinator.MissingVote.Reason;

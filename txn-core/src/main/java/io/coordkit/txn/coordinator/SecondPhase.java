@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.Runbook;
 import io.coordkit.internal.budget.Nesting;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.internal.BranchIdentity;

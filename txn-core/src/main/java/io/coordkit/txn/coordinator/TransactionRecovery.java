@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgeRateLimit;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;

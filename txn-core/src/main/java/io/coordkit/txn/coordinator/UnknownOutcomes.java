@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.LogUnavailableException;

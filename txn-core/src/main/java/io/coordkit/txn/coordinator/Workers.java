@@ -1,6 +1,6 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /**

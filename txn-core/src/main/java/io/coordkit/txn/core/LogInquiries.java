@@ -1,6 +1,6 @@
 package io.coordkit.txn.core;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Inquiry;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.core;
 
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import io.coordkit.time.Uninterruptibly;

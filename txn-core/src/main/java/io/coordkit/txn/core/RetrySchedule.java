@@ -1,7 +1,7 @@
 package io.coordkit.txn.core;
 
 import io.coordkit.config.internal.TccSetting;
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
 

@@ -1,6 +1,6 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.txn.grpc.v1.BranchRequest;
 import io.coordkit.txn.grpc.v1.ParticipantGrpc;
 import java.util.List;

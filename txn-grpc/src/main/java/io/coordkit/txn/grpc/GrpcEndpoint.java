@@ -2,7 +2,7 @@ package io.coordkit.txn.grpc;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.txn.grpc.v1.BranchAck;
 import io.coordkit.txn.grpc.v1.BranchRequest;
 import io.coordkit.txn.grpc.v1.ParticipantGrpc;

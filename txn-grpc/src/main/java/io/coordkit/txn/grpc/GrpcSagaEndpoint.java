@@ -1,8 +1,8 @@
 package io.coordkit.txn.grpc;
 
 import com.google.protobuf.ByteString;
-import io.coordkit.internal.CancellableStages;
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.concurrent.CancellableStages;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Payload;

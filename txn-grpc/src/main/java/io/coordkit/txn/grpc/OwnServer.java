@@ -1,8 +1,8 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Threads;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.classpath.VersionConflict;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.tls.TlsFiles;
 import io.coordkit.txn.internal.TransportProvider;
 import io.grpc.InsecureServerCredentials;

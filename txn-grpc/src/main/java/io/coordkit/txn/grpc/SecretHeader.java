@@ -1,6 +1,6 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.internal.WrongSecrets;
+import io.coordkit.internal.server.WrongSecrets;
 import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.BranchReply;
 import io.grpc.Status;

@@ -2,8 +2,8 @@ package io.coordkit.txn.grpc;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.txn.TxnException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

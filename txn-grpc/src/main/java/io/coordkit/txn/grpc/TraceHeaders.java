@@ -1,6 +1,6 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.grpc.BindableService;
 import io.grpc.ClientInterceptor;
 import io.grpc.Context;

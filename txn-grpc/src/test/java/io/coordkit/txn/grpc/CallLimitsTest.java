@@ -2,7 +2,7 @@ package io.coordkit.txn.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.grpc.BindableService;
 import io.grpc.Grpc;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.internal.ServerFailures;

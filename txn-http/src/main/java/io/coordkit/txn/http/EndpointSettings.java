@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.TccSetting;
-import io.coordkit.internal.TlsKeys;
+import io.coordkit.config.internal.TlsKeys;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.net.URI;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.coordkit.txn.http;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.CancellableStages;
+import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.concurrent.CancellableStages;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;

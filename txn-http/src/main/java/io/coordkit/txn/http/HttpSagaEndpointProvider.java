@@ -1,7 +1,7 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.CallLimit;
+import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.saga.spi.SagaEndpointProvider;
 import java.net.URI;

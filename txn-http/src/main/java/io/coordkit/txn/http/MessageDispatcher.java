@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.ServedDestinations;
 import io.coordkit.txn.internal.ServerFailures;

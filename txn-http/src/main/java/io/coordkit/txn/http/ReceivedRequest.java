@@ -2,8 +2,8 @@ package io.coordkit.txn.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.saga.spi.SagaCall;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.CancellableStages;
+import io.coordkit.internal.concurrent.CancellableStages;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.spi.BranchReply;

@@ -1,11 +1,11 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.DelayedTasks;
-import io.coordkit.internal.LogText;
 import io.coordkit.internal.SharedSecrets;
-import io.coordkit.internal.Threads;
-import io.coordkit.internal.Throttle;
+import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.concurrent.DelayedTasks;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
 import java.io.IOException;

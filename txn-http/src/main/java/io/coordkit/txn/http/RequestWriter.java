@@ -2,7 +2,7 @@ package io.coordkit.txn.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.saga.spi.SagaCall;

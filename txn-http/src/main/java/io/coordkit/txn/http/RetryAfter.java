@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.DelayedTasks;
+import io.coordkit.internal.concurrent.DelayedTasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;

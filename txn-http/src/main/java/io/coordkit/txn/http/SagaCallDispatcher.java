@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.internal.ServerFailures;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.LogText;
 import io.coordkit.internal.SharedSecrets;
-import io.coordkit.internal.WrongSecrets;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.server.WrongSecrets;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.spi.BranchEndpoint;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.config.Settings;
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.saga.spi.SagaCall;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.http;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;

@@ -13,7 +13,7 @@ import static io.coordkit.txn.http.Calls.participant;
 import static io.coordkit.txn.http.Calls.payload;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;

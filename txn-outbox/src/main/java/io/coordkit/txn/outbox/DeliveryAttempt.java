@@ -1,10 +1,10 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.CallLimit;
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;

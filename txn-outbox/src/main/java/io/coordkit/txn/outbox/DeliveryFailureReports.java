@@ -1,9 +1,9 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.SecretMasking;
-import io.coordkit.internal.Throttle;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.outbox.internal.StoppedMessages;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.TxnCommands;

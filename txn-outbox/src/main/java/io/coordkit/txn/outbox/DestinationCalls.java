@@ -1,8 +1,8 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.BudgetShare;
 import io.coordkit.internal.budget.ConnectionBudget;

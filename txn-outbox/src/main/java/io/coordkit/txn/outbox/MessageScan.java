@@ -1,6 +1,6 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.CrashSuspects;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.outbox.Destination;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ final class MessageSender {
     private long lastRoom = nextPoll;
     private long writtenSince = nextPoll;
 
-    /** @param idleTime see {@link io.coordkit.internal.SharedPoll#idleTime} */
+    /** @param idleTime see {@link io.coordkit.internal.concurrent.SharedPoll#idleTime} */
     MessageSender(String name, Destination destination, SenderParts parts, Supplier<Duration> idleTime) {
         this.name = name;
         this.parts = parts;

@@ -1,13 +1,13 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.OutboxAdmin;
 import java.sql.SQLException;

@@ -1,13 +1,13 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;

@@ -1,17 +1,17 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.config.internal.OutboxSetting;
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.ShareLimit;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;

@@ -2,7 +2,7 @@ package io.coordkit.txn.outbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;

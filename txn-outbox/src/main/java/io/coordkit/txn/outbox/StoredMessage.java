@@ -1,6 +1,6 @@
 package io.coordkit.txn.outbox;
 
-import io.coordkit.internal.CrashSuspects;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.FairShares;
+import io.coordkit.internal.admission.FairShares;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Outbox;
 import java.sql.Connection;

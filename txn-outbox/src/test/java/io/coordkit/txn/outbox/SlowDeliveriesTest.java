@@ -3,8 +3,8 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxEvent;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.outbox.Destination;

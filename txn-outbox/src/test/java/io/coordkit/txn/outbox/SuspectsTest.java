@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.CrashSuspects;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.internal.StoppedMessages;
 import java.io.IOException;

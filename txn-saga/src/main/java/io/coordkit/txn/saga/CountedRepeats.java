@@ -1,9 +1,9 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.core.internal.DeathCounter;
 import io.coordkit.txn.core.internal.DeathCounter.Admission;

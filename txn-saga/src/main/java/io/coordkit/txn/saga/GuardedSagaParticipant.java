@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.CancellableStages;
-import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.concurrent.CancellableStages;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.saga.spi.SagaCall;

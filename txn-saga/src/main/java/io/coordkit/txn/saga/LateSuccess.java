@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.saga.SagaRow.Attention;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.util.Optional;

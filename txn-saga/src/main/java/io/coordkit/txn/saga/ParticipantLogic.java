@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantType;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaStatus;
 import io.coordkit.saga.SagaStep;

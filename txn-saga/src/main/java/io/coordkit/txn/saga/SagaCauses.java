@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.sql.OldestRow;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.OldestRow;
 import io.coordkit.saga.SagaState;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.AttentionCause.Kind;

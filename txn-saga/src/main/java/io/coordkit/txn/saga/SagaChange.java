@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.saga.SagaState;
 import io.coordkit.txn.saga.StepNotes.Note;
 import io.coordkit.txn.spi.BranchReply;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.CrashSuspects;
 import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.PurgeRateLimit;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import java.time.Duration;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.coordkit.txn.saga;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.internal.sql.CountedRows;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;

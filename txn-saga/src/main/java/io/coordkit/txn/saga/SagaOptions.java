@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.core.RetrySchedule;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.saga.Saga;
 import io.coordkit.txn.Payload;
 import java.nio.charset.StandardCharsets;

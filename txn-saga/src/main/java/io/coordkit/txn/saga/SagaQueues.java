@@ -1,11 +1,11 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.PurgeRateLimit;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.ResultSet;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;

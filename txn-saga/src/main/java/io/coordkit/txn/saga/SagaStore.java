@@ -1,8 +1,8 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.Backoff;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;

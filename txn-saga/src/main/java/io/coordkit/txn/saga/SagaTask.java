@@ -1,9 +1,9 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.LogContext;
-import io.coordkit.internal.LogText;
 import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.txn.saga.StepNotes.Note;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;

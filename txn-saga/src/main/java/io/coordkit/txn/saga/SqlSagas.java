@@ -2,7 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.Coordkit;
 import io.coordkit.config.internal.SagaSetting;
-import io.coordkit.internal.ShareLimit;
+import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.ServiceClaims;

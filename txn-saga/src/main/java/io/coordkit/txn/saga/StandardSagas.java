@@ -1,7 +1,7 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.LogText;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;

@@ -1,9 +1,9 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
-import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.budget.BudgetShare;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

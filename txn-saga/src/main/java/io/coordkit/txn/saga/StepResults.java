@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;

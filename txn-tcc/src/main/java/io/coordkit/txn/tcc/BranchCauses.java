@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.sql.OldestRow;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.OldestRow;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.ResultSet;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

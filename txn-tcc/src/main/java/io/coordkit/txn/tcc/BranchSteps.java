@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import static io.coordkit.txn.tcc.BranchAdvice.name;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.TxnCommands;

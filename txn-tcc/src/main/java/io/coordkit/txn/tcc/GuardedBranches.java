@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.BranchAdmin;

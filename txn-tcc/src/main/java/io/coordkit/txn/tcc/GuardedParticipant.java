@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.CancellableStages;
-import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.Nesting;
+import io.coordkit.internal.concurrent.CancellableStages;
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.LogContext;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.time.Scheduler;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.Throttle;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;

@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.PurgeRateLimit;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.BranchAdmin;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Runbook;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;

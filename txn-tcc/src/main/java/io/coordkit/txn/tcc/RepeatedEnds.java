@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.core.internal.DeathCounter;
 import io.coordkit.txn.core.internal.DeathCounter.Admission;

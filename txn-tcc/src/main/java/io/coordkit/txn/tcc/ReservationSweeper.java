@@ -1,13 +1,13 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.Backoff;
-import io.coordkit.internal.PurgeRateLimit;
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.SharedPoll;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.SharedPoll;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.txn.coordinator.Answers;
 import io.coordkit.txn.coordinator.DetachedInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.txn.core.ParsedSql;
 import java.sql.Connection;

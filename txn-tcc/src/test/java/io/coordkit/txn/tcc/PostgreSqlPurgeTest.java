@@ -2,8 +2,7 @@ package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.internal.PurgeRateLimit;
-import io.coordkit.internal.SharedPoll;
+import io.coordkit.internal.concurrent.SharedPoll;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
@@ -11,6 +10,7 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.coordkit.etcd.internal;
 
-import io.coordkit.internal.Credentials;
+import io.coordkit.config.internal.Credentials;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

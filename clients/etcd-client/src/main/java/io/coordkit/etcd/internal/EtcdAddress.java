@@ -3,7 +3,7 @@ package io.coordkit.etcd.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.Credentials;
+import io.coordkit.config.internal.Credentials;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.coordkit.etcd.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.internal.classpath.VersionConflict;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;

@@ -2,8 +2,8 @@ package io.coordkit.redis.internal;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.TlsSettings;
-import io.coordkit.internal.Credentials;
-import io.coordkit.internal.TlsKeys;
+import io.coordkit.config.internal.Credentials;
+import io.coordkit.config.internal.TlsKeys;
 import java.time.Duration;
 import java.util.Optional;
 

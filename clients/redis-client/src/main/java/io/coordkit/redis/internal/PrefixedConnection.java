@@ -1,6 +1,6 @@
 package io.coordkit.redis.internal;
 
-import io.coordkit.internal.KeyPrefix;
+import io.coordkit.config.internal.KeyPrefix;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.coordkit.redis.internal;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 

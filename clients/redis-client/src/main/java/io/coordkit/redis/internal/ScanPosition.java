@@ -1,6 +1,6 @@
 package io.coordkit.redis.internal;
 
-import io.coordkit.internal.LockPages;
+import io.coordkit.lock.internal.LockPages;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,7 +1,7 @@
 package io.coordkit.redis.lettuce;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.redis.internal.RedisFailure;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisCommandTimeoutException;

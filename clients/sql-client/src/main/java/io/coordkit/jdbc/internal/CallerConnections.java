@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.Statements;
 import java.sql.SQLException;
 import java.time.Duration;

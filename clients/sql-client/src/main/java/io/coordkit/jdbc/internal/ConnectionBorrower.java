@@ -1,8 +1,8 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;

@@ -1,8 +1,8 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.StoreSetting;
-import io.coordkit.internal.Credentials;
 import java.util.Properties;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,7 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import java.sql.Connection;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;

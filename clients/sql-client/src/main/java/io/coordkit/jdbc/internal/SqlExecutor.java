@@ -2,10 +2,10 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.Throttle;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.ConnectionBudget;
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;

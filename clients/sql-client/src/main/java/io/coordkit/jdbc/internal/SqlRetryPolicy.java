@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.SQLException;
 import java.time.Duration;

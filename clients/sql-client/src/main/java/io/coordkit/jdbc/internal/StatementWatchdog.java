@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.BackgroundLoop;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.coordkit.zookeeper.internal;
 
-import io.coordkit.internal.Credentials;
+import io.coordkit.config.internal.Credentials;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.SystemScheduler;
 import java.nio.charset.StandardCharsets;

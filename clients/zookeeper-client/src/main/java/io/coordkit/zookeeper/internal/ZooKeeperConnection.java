@@ -2,9 +2,9 @@ package io.coordkit.zookeeper.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.BoundedClose;
-import io.coordkit.internal.Credentials;
-import io.coordkit.internal.VersionConflict;
+import io.coordkit.config.internal.Credentials;
+import io.coordkit.internal.classpath.VersionConflict;
+import io.coordkit.internal.concurrent.BoundedClose;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -4,7 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
-import io.coordkit.internal.TlsKeys;
+import io.coordkit.config.internal.TlsKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;

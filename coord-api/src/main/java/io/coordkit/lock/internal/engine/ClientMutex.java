@@ -1,11 +1,11 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.AsyncAttempt;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.LockedBody;
 import io.coordkit.lock.Mutex;
+import io.coordkit.lock.internal.AsyncAttempt;
 import io.coordkit.time.Scheduler;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;

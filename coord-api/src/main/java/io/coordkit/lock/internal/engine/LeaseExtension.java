@@ -1,7 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.spi.Renewal;

@@ -1,6 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

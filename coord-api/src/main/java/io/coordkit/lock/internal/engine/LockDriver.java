@@ -1,7 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;

@@ -1,7 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.BoundedClose;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.BoundedClose;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockException;
 import io.coordkit.lock.LockOptions;

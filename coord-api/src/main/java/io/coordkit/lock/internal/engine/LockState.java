@@ -1,6 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.internal.engine.PendingRelease.Busy;
 import io.coordkit.lock.spi.Answer;

@@ -1,7 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,7 @@ package io.coordkit.id.etcd;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.etcd.internal.EtcdAddress;
 import io.coordkit.etcd.internal.EtcdConnection;
@@ -10,7 +11,6 @@ import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
-import io.coordkit.internal.KeyPrefix;
 import io.etcd.jetcd.Client;
 import java.time.InstantSource;
 

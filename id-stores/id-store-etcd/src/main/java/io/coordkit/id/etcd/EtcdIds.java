@@ -1,9 +1,9 @@
 package io.coordkit.id.etcd;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.internal.KeyPrefix;
 import io.etcd.jetcd.Client;
 import java.nio.file.Path;
 import java.util.Map;

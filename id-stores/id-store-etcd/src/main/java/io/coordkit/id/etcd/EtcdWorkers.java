@@ -1,11 +1,11 @@
 package io.coordkit.id.etcd;
 
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.KeyPrefix;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;

@@ -1,11 +1,11 @@
 package io.coordkit.id.etcd;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.etcd.internal.EtcdAddress;
 import io.coordkit.etcd.internal.EtcdConnection;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
-import io.coordkit.internal.KeyPrefix;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.id.WorkerLeaseContract;
 import io.coordkit.testkit.server.EtcdServer;

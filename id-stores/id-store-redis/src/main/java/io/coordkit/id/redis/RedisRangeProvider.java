@@ -1,11 +1,11 @@
 package io.coordkit.id.redis;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.spi.RangeAllocatorProvider;
-import io.coordkit.internal.KeyPrefix;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;

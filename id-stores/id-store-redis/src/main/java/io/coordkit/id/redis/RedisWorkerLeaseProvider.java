@@ -1,9 +1,9 @@
 package io.coordkit.id.redis;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.spi.WorkerLeaseProvider;
-import io.coordkit.internal.KeyPrefix;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;

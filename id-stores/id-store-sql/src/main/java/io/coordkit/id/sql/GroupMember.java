@@ -3,7 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.CoordException;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.Backoff;
+import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;

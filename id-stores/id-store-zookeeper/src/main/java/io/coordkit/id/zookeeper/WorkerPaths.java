@@ -1,7 +1,7 @@
 package io.coordkit.id.zookeeper;
 
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.id.spi.WorkerRecord;
-import io.coordkit.internal.KeyPrefix;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 

@@ -2,12 +2,12 @@ package io.coordkit.id.zookeeper;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
 import io.coordkit.id.internal.WorkerReader;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.KeyPrefix;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
 import io.coordkit.zookeeper.internal.ZooKeeperChecks;
 import io.coordkit.zookeeper.internal.ZooKeeperConnection;

@@ -1,9 +1,9 @@
 package io.coordkit.id.zookeeper;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
-import io.coordkit.internal.KeyPrefix;
 import io.coordkit.testkit.id.WorkerLeaseContract;
 import io.coordkit.testkit.server.Servers;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.coordkit.kafka.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.kafka.MessageToRecord;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.internal.MessageHeaders;

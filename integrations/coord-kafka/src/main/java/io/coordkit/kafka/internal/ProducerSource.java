@@ -1,6 +1,6 @@
 package io.coordkit.kafka.internal;
 
-import io.coordkit.outbox.internal.ManagedDestination;
+import io.coordkit.txn.outbox.internal.ManagedDestination;
 import java.time.Duration;
 
 /** Gives a destination its producer, which is either the application's or an {@link OwnProducer}. */

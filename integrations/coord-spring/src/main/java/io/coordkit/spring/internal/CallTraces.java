@@ -1,7 +1,7 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.LogContext;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.logging.LogContext;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;

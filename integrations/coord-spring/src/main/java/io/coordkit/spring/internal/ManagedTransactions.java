@@ -1,7 +1,7 @@
 package io.coordkit.spring.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import java.sql.Connection;
 import java.util.Optional;
 import javax.sql.DataSource;

@@ -1,8 +1,8 @@
 package io.coordkit.spring.internal;
 
 import io.coordkit.StepHook;
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.LogContext;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;

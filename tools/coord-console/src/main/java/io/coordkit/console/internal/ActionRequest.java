@@ -1,6 +1,6 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnAdmin;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.ActionResult.Kind;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Tcc;

@@ -4,7 +4,7 @@ import io.coordkit.console.internal.Timeline.Bar;
 import io.coordkit.console.internal.Timeline.Lane;
 import io.coordkit.console.internal.Timeline.Mark;
 import io.coordkit.console.internal.Timeline.Tone;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.spi.Operation;

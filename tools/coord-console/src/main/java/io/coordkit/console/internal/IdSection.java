@@ -1,8 +1,8 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.id.internal.IdView;
-import io.coordkit.internal.LockPages;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
+import io.coordkit.lock.internal.LockPages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

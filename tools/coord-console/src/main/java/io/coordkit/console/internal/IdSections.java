@@ -3,7 +3,7 @@ package io.coordkit.console.internal;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;

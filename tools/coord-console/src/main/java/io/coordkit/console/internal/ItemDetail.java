@@ -1,6 +1,6 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.coordkit.console.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.coordkit.internal.LockPages;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
+import io.coordkit.lock.internal.LockPages;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.ActionResult.Kind;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
 import io.coordkit.txn.internal.Advice;

@@ -1,7 +1,7 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;

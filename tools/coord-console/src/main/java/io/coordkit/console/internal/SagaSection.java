@@ -1,7 +1,7 @@
 package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.ActionResult.Kind;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;

@@ -2,8 +2,8 @@ package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.ActionResult.Kind;
 import io.coordkit.console.internal.TxnLogs.Found;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;

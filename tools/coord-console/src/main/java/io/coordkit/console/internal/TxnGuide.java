@@ -5,7 +5,7 @@ import io.coordkit.console.internal.Timeline.Lane;
 import io.coordkit.console.internal.Timeline.Mark;
 import io.coordkit.console.internal.Timeline.Tone;
 import io.coordkit.console.internal.TxnBranches.Waiting;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StuckNote;

@@ -1,7 +1,7 @@
 package io.coordkit.console.internal;
 
-import io.coordkit.internal.Runbook;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;

@@ -2,7 +2,7 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.doctor.Finding.Level;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.LockSetting;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.ctl.schema.SchemaPart;
 import io.coordkit.id.sql.SqlRangeTable;
-import io.coordkit.internal.KeyPrefix;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.coordkit.ctl.doctor;
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.internal.StoreUse;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

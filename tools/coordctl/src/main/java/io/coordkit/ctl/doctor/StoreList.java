@@ -2,8 +2,8 @@ package io.coordkit.ctl.doctor;
 
 import io.coordkit.CoordException;
 import io.coordkit.ctl.settings.ApplicationSettings;
-import io.coordkit.internal.SecretMasking;
 import io.coordkit.internal.StoreUse;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;

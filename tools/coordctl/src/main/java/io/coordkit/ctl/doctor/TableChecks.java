@@ -3,7 +3,7 @@ package io.coordkit.ctl.doctor;
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.ctl.schema.SchemaPart;
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;

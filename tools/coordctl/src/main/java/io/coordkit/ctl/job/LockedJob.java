@@ -1,6 +1,6 @@
 package io.coordkit.ctl.job;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import java.io.IOException;

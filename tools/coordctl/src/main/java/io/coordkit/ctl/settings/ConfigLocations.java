@@ -1,7 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.coordkit.ctl.settings;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 
 /**
  * One effective setting, without secrets.

@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.txn.spi.BranchCall;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,10 +1,10 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.BoundedClose;
-import io.coordkit.internal.CrashSuspects;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.BoundedClose;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;

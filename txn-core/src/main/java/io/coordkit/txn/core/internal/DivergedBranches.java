@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.StuckTransactions;

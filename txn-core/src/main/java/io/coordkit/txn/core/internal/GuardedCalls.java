@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.NoConnectionException;

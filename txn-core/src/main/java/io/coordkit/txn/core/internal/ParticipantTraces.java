@@ -1,7 +1,7 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.ApplicationFramework;
-import io.coordkit.internal.LogContext;
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.LogContext;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 

@@ -1,10 +1,10 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.config.internal.ParticipantSetting;
-import io.coordkit.internal.FairShares;
-import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.SharedPool;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.FairShares;
+import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.BudgetShare;
 import io.coordkit.internal.budget.ConnectionBudget;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.FairShares;
-import io.coordkit.internal.SharedPool;
+import io.coordkit.internal.admission.FairShares;
+import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;

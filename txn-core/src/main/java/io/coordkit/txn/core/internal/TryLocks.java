@@ -1,8 +1,8 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.ShareLimit;
-import io.coordkit.internal.SharedPool;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;

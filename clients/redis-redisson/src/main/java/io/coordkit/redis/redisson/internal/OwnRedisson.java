@@ -1,6 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.redis.internal.TlsProbe;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

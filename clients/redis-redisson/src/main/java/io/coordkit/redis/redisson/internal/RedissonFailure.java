@@ -1,7 +1,7 @@
 package io.coordkit.redis.redisson.internal;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.redis.internal.RedisFailure;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;

@@ -1,6 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
-import io.coordkit.internal.Credentials;
+import io.coordkit.config.internal.Credentials;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

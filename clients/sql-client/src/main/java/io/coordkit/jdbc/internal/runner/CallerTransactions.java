@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;

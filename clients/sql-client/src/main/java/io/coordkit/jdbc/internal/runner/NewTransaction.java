@@ -1,8 +1,8 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;

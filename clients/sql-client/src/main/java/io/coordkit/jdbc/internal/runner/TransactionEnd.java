@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.SqlSession;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.ApplicationFramework;
 import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.CallerConnections;

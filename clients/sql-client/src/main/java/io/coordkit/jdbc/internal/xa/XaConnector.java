@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.xa;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements.Call;
 import io.coordkit.jdbc.internal.StatementWatchdog;

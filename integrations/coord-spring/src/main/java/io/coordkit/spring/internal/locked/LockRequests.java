@@ -1,11 +1,11 @@
 package io.coordkit.spring.internal.locked;
 
-import io.coordkit.internal.AsyncAttempt;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.Mutex;
+import io.coordkit.lock.internal.AsyncAttempt;
 import io.coordkit.spring.Locked;
 import java.time.Duration;
 import java.util.Optional;

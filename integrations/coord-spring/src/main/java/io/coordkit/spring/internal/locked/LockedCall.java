@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal.locked;
 
-import io.coordkit.internal.LogText;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockTimeoutException;

@@ -1,6 +1,6 @@
 package io.coordkit.spring.internal.participant;
 
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.spring.OnCancel;
 import io.coordkit.spring.OnConfirm;
 import io.coordkit.spring.OnTry;

@@ -1,10 +1,10 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnException;

@@ -4,7 +4,7 @@ import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.SectionPage;
 import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import java.util.Map;
 
 /** The answer to a {@link ConsoleRequest}. Immutable. */

@@ -2,9 +2,9 @@ package io.coordkit.console.internal.web;
 
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.Section;
-import io.coordkit.internal.LogText;
-import io.coordkit.internal.SecretMasking;
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;

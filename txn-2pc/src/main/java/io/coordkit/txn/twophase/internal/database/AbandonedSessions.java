@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.function.Supplier;

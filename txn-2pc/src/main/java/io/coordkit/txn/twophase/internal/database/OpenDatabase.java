@@ -2,8 +2,8 @@ package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.Threads;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.SecretMasking;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;

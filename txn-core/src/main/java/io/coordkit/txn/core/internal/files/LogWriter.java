@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal.files;
 
-import io.coordkit.internal.Threads;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import java.io.IOException;

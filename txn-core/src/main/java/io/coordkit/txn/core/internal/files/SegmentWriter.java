@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal.files;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.core.internal.files.LogChange.Chain;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.internal.Runbook;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;

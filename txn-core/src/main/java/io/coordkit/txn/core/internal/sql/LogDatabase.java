@@ -1,7 +1,7 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.internal.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlClient;

@@ -1,8 +1,8 @@
 package io.coordkit.txn.core.internal.sql;
 
-import io.coordkit.internal.sql.OldestRow;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.OldestRow;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.StuckTransactions;

@@ -1,0 +1,5 @@
+/** Internal: background work on tables, such as polls, purges and repeats after a crash. */
+@NullMarked
+package io.coordkit.jdbc.internal.background;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,192 @@
+package io.coordkit.internal.framework;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.StepHook;
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+
+/**
+ * The framework, Spring or JTA, in which the application's code runs. This is the only interface between the modules
+ * for transactions and a framework. The default methods describe an application without one. Thread-safe.
+ */
+public interface ApplicationFramework {
+
+    /** The message of {@link #requireNotEnded}. */
+    String ENDED =
+            "A message, a saga, a signal or the id of an inbox cannot be stored, because the connection's transaction"
+                    + " has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW";
+
+    /** Returns the framework for a part that the application has opened itself. */
+    static ApplicationFramework onClassPath() {
+        return ServiceLoader.load(ApplicationFramework.class, ApplicationFramework.class.getClassLoader())
+                .findFirst()
+                .or(() -> ServiceLoader.load(ApplicationFramework.class).findFirst())
+                .orElseGet(() -> new ApplicationFramework() {});
+    }
+
+    /** Whether deliveries and steps may begin. While they may not, messages and sagas are only stored. */
+    default boolean isRunning() {
+        return true;
+    }
+
+    /**
+     * Runs a delivery or a step on this thread, whose {@link LogContext} has the stored trace.
+     *
+     * @param name the name of the destination, or those of the saga and its step
+     */
+    default <T> T call(String name, Callable<T> work) throws Exception {
+        return work.call();
+    }
+
+    /** As {@link #call}, for a participant on this data source. */
+    default <T> T serve(DataSource source, String participant, Supplier<T> work) {
+        return work.get();
+    }
+
+    /** Returns the hook of the application that has this data source, once this thread's work may use it. */
+    default Optional<StepHook> hook(DataSource source) {
+        return Optional.empty();
+    }
+
+    /**
+     * Refuses code whose methods of this interface would return before their work is done.
+     *
+     * @param name names the code at the beginning of a message
+     * @throws ConfigurationException with the remedy
+     */
+    default void requireSynchronous(String name, Object code, Class<?> type) {}
+
+    /** Whether {@link #run} borrows on the caller's thread. It then cannot use a spare connection. */
+    default boolean borrowsAsCaller() {
+        return false;
+    }
+
+    /** Suspends this thread's transaction if Coordkit's own statements would join it. Returns the action that resumes it. */
+    default Runnable pause() {
+        return () -> {};
+    }
+
+    /**
+     * Hides this thread's transactions and sessions until the result is closed. Own writes run meanwhile. They keep the
+     * caller's tenant and user, but must not commit or roll back anything of the caller.
+     */
+    default Suspension suspend(DataSource source) {
+        return pause()::run;
+    }
+
+    /** Runs a new transaction on the data source, so that the framework's data access joins it. */
+    default void run(DataSource source, Transaction transaction) throws SQLException {
+        transaction.onLentConnection(lent -> transaction.runAndCommit());
+    }
+
+    /**
+     * Returns the connection of this thread's transaction on the data source. The caller does not close it. Empty if
+     * there is no such transaction, or if it has already ended.
+     */
+    default Optional<Connection> connection(DataSource source) {
+        return Optional.empty();
+    }
+
+    /**
+     * Runs the action after this thread's transaction has committed. Does nothing if there is no transaction. The action
+     * only saves time, so it may be lost, or run after the commit of another transaction. It does not block or throw.
+     */
+    default void afterCommit(Runnable action) {}
+
+    /**
+     * Refuses the connection of this thread's transaction after its commit or rollback. Listeners can still use that
+     * connection, but nothing commits their writes.
+     *
+     * @throws IllegalStateException if the connection is such a one
+     */
+    default void requireNotEnded(DataSource source, Connection connection) {}
+
+    /** Prevents the commit of this thread's transaction on the data source, if the connection belongs to it. */
+    default void markRollbackOnly(DataSource source, Connection connection) {}
+
+    /**
+     * A transaction with the application's code, as a framework drives it. The framework first chooses the connection.
+     * Then it calls {@link #work}, {@link #beforeCommit}, {@link #allowEnd} and {@link #ended}, in this order.
+     */
+    interface Transaction {
+        /** Begins the transaction on a connection of Coordkit, which then sees and limits all statements. */
+        void onLentConnection(Use use) throws SQLException;
+
+        /** Lets the framework begin the transaction on a connection of its own, and pass that to {@link #adopt}. */
+        void onFrameworkConnection(Statements.Call<?> transaction) throws SQLException;
+
+        /** Returns the wrapper through which the framework should send as many statements as it can. */
+        Connection adopt(Connection ofFramework) throws SQLException;
+
+        /** Runs the application's code, with Coordkit's statements around it. */
+        void work() throws SQLException;
+
+        /** Makes Coordkit's last writes and checks. Call this after all listeners and delayed writes. */
+        void beforeCommit() throws SQLException;
+
+        /** From now on, the lent connection accepts a commit or a rollback. */
+        void allowEnd();
+
+        /** Reports the end. False means a rollback, or an unknown result. */
+        void ended(boolean isCommitted);
+
+        /** Restores the settings of an adopted connection. Call this before it returns to its pool. */
+        void restore();
+
+        /** Does all the rest on a lent connection, without a transaction of the framework. */
+        void runAndCommit() throws SQLException;
+
+        /** Whether the pool is exhausted, so that only {@link #onLentConnection} would get a connection now. */
+        boolean needsSpareConnection() throws SQLException;
+
+        /** Whether Coordkit has opened the transaction's pool from a URL. */
+        boolean isByUrl();
+
+        /** Prevents the commit, also if the application's code catches this refusal. */
+        void refuse(RuntimeException refusal);
+
+        /** Whether this data source now leads to the transaction's database too. Borrows a connection. */
+        boolean sharesDatabaseWith(DataSource other) throws SQLException;
+
+        /** Borrows a connection that runs a check before each statement that would write to the transaction's database. */
+        Connection borrowFrom(DataSource other, Runnable beforeWrite) throws SQLException;
+    }
+
+    /** The suspended transactions and sessions of a thread. */
+    interface Suspension extends AutoCloseable {
+        /** False if the data source may still return the connection of a transaction that the framework does not know. */
+        default boolean isComplete() {
+            return false;
+        }
+
+        /** The connection of the suspended transaction on the data source. */
+        default Optional<Connection> connection() {
+            return Optional.empty();
+        }
+
+        /** Makes the sessions without a transaction return their connections to the pool. */
+        default void returnIdleConnections() {}
+
+        /** Resumes the transactions and sessions. */
+        @Override
+        void close();
+    }
+
+    /** A data source, or the steps of a participant, that bring their framework with a chosen transaction manager. */
+    interface Source {
+        ApplicationFramework framework();
+    }
+
+    /** Uses the connection of a transaction. */
+    @FunctionalInterface
+    interface Use {
+        void run(Connection connection) throws SQLException;
+    }
+}

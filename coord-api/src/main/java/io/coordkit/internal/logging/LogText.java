@@ -1,0 +1,86 @@
+package io.coordkit.internal.logging;
+
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.regex.Pattern;
+
+/**
+ * Prepares text from users and other libraries for log lines and exception messages. The result is short and has only
+ * one line. Every {@link io.coordkit.CoordException} prepares its message in this way.
+ */
+public final class LogText {
+    private static final int BRIEF = 300;
+    private static final Pattern LINE_END = Pattern.compile("[ \\t\\r]*\\n\\s*");
+
+    private LogText() {}
+
+    /**
+     * Escapes control characters, line and paragraph separators, and characters that change the writing direction, for
+     * example as {@code \n} and <code>&#92;u001b</code>.
+     */
+    public static String escape(String text) {
+        int first = 0;
+        while (first < text.length() && !isUnsafe(text.charAt(first))) {
+            first++;
+        }
+        if (first == text.length()) {
+            return text;
+        }
+        StringBuilder escaped = new StringBuilder(text.length() + 16).append(text, 0, first);
+        for (int i = first; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (!isUnsafe(c)) {
+                escaped.append(c);
+            } else if (c == '\n') {
+                escaped.append("\\n");
+            } else {
+                escaped.append("\\u").append(Integer.toHexString(0x1_0000 | c), 1, 5);
+            }
+        }
+        return escaped.toString();
+    }
+
+    /**
+     * Puts the text on one line. Line ends become blanks, and other special characters are escaped as in
+     * {@link #escape}.
+     */
+    public static String line(String text) {
+        return escape(
+                text.indexOf('\n') < 0 ? text : LINE_END.matcher(text.strip()).replaceAll(" "));
+    }
+
+    /**
+     * Returns a short line about a failure: the first line of its message, or its class if it has no message. The other
+     * lines are left out, because some libraries put their internal state there.
+     */
+    public static String brief(Throwable failure) {
+        String message = failure.getMessage();
+        if (message == null || message.isBlank()) {
+            return failure.getClass().getSimpleName();
+        }
+        return brief(message);
+    }
+
+    /** Replaces an exception of the application whose {@code getMessage} fails, so that it can be logged and stored. */
+    public static Throwable printable(Throwable failure) {
+        try {
+            failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
+            return failure;
+        } catch (RuntimeException e) {
+            return new IllegalStateException("The thrown " + failure.getClass().getName() + " cannot be printed", e);
+        }
+    }
+
+    /** Returns the first line of the text, cut to 300 characters. */
+    public static String brief(String text) {
+        String line = text.strip().lines().findFirst().orElse("");
+        return escape(line.length() <= BRIEF ? line : line.substring(0, BRIEF - 3) + "...");
+    }
+
+    private static boolean isUnsafe(char c) {
+        return c < ' '
+                || (c >= '\u007f' && c <= '\u009f')
+                || (c >= '\u2028' && c <= '\u202e')
+                || (c >= '\u2066' && c <= '\u2069');
+    }
+}

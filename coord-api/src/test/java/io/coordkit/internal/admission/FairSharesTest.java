@@ -1,0 +1,175 @@
+package io.coordkit.internal.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.time.Scheduler;
+import io.coordkit.time.Scheduler.Scheduled;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FairSharesTest {
+    private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
+    private final Timer timer = new Timer();
+    private final Map<String, Deque<FairShares.Place>> running = new HashMap<>();
+
+    @Test
+    void aSetLimitIsNeverExceeded_andOneKindLeavesAPlace() {
+        FairShares shares = new FairShares(ShareLimit.exactly(8), timer);
+        ask(shares, "locked", 100);
+        ask(shares, "healthy", 5);
+        ask(shares, "third", 1);
+        timer.advance(Duration.ofMinutes(1));
+        assertThat(counts("locked", "healthy", "third")).containsExactly(7, 1, 0);
+
+        places("healthy").remove().close();
+        places("healthy").remove().close();
+
+        assertThat(places("third")).as("a backlog does not keep the last place").hasSize(1);
+    }
+
+    @Test
+    void otherKindsGetAnExtraPlace_onlyAfterAStall() {
+        FairShares shares = new FairShares(ShareLimit.withExtras(5), timer);
+        List.of("a", "b", "c", "d", "e").forEach(kind -> ask(shares, kind, 100));
+        timer.advance(Duration.ofSeconds(1));
+        assertThat(counts("a", "b", "c", "d", "e")).containsExactly(5, 0, 0, 0, 0);
+
+        timer.advance(Duration.ofMinutes(1));
+
+        assertThat(counts("a", "b", "c", "d", "e")).containsExactly(5, 1, 1, 1, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 128", "8, 8"})
+    void callsThatHangBringMorePlaces_unlessTheyMayHoldConnections(int connections, int places) {
+        FairShares shares = new FairShares(ShareLimit.growing(8, () -> connections), timer);
+        ask(shares, "hanging", 1_000);
+
+        timer.advance(Duration.ofSeconds(3));
+        assertThat(places("hanging")).hasSize(places);
+        timer.advance(Duration.ofMinutes(1));
+        ask(shares, "healthy", 1_000);
+
+        assertThat(places("hanging")).hasSize(places);
+        assertThat(places("healthy")).hasSizeBetween(1, 8);
+    }
+
+    @Test
+    void aSlowServiceThatAnswers_getsNoMoreCalls() {
+        FairShares shares = new FairShares(ShareLimit.growing(8, () -> 0), timer);
+        ask(shares, "slow", 1_000);
+
+        for (int i = 0; i < 300; i++) { // it answers five calls a second, in their order
+            timer.advance(Duration.ofMillis(200));
+            try (FairShares.Place oldest = places("slow").remove()) {
+                oldest.answered();
+            }
+        }
+
+        assertThat(places("slow")).hasSize(8);
+    }
+
+    /** Each order has a try and a confirm of 200 ms, so the capacity is one order for each tick. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 10})
+    void underOverload_ordersEndAtTheCapacity_andTheRestIsTurnedAwaySoon(int load) {
+        FairShares shares = new FairShares(ShareLimit.exactly(8), timer);
+        AtomicInteger ended = new AtomicInteger();
+        List<Long> refusedAfter = new ArrayList<>();
+        int[] triesPerTenSeconds = new int[8];
+        for (int tick = -400; tick < 1_000; tick++) {
+            if (tick == 0) {
+                ended.set(0);
+                refusedAfter.clear();
+            }
+            long now = timer.nanoTime();
+            Runnable confirm = () -> {
+                triesPerTenSeconds[(int) Duration.ofNanos(timer.nanoTime()).toSeconds() / 10]++;
+                shares.request("confirm", FairShares.NO_LIMIT, working(ended::incrementAndGet), () -> {});
+            };
+            for (int i = 0; i < load; i++) {
+                shares.request("try", MAX_WAIT, working(confirm), () -> refusedAfter.add(timer.nanoTime() - now));
+            }
+            timer.advance(TICK);
+        }
+
+        assertThat(ended).hasValueGreaterThan(900);
+        assertThat(IntStream.of(triesPerTenSeconds).limit(7))
+                .as("also when the overload begins")
+                .allMatch(tries -> tries >= 170);
+        assertThat(refusedAfter.size()).isBetween(950 * (load - 1), 1_100 * (load - 1));
+        assertThat(refusedAfter)
+                .allMatch(nanos -> nanos <= Duration.ofMillis(1_100).toNanos());
+        assertThat(shares.waiting("confirm")).isLessThan(50);
+    }
+
+    private Consumer<FairShares.Place> working(Runnable then) {
+        return place -> timer.schedule(Duration.ofMillis(200), () -> {
+            then.run();
+            place.close();
+        });
+    }
+
+    private void ask(FairShares shares, String kind, int times) {
+        for (int i = 0; i < times; i++) {
+            shares.request(kind, FairShares.NO_LIMIT, places(kind)::add, () -> {});
+        }
+    }
+
+    private Deque<FairShares.Place> places(String kind) {
+        return running.computeIfAbsent(kind, any -> new ArrayDeque<>());
+    }
+
+    private List<Integer> counts(String... kinds) {
+        return Stream.of(kinds).map(kind -> places(kind).size()).toList();
+    }
+
+    /** The test kit has a manual scheduler, but depends on this module. */
+    private static final class Timer implements Scheduler {
+        private final Queue<Map.Entry<Long, Runnable>> tasks = new PriorityQueue<>(Map.Entry.comparingByKey());
+        private long now;
+
+        void advance(Duration by) {
+            long end = now + by.toNanos();
+            while (!tasks.isEmpty() && tasks.element().getKey() <= end) {
+                now = tasks.element().getKey();
+                tasks.remove().getValue().run();
+            }
+            now = end;
+        }
+
+        @Override
+        public long nanoTime() {
+            return now;
+        }
+
+        @Override
+        public Scheduled schedule(Duration delay, Runnable task) {
+            Map.Entry<Long, Runnable> entry = Map.entry(now + delay.toNanos(), task);
+            tasks.add(entry);
+            return () -> tasks.remove(entry);
+        }
+
+        @Override
+        public void close() {
+            tasks.clear();
+        }
+    }
+}
