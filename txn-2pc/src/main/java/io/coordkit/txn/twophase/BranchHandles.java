@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.txn.core.ParsedSql;
+import io.coordkit.txn.core.internal.JdbiParseCache;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
@@ -14,7 +14,6 @@ import org.jdbi.v3.core.transaction.TransactionHandler;
  * Jdbi on the connection of a branch. Its handles refuse {@code afterCommit} and {@code afterRollback}, because another
  * process may end the branch, and the action would then never run.
  */
-@SuppressWarnings("deprecation")
 final class BranchHandles extends DelegatingTransactionHandler {
     /** Jdbi's methods for actions are among this many callers of {@link #isInTransaction}. */
     private static final int CALLERS = 6;
@@ -24,7 +23,7 @@ final class BranchHandles extends DelegatingTransactionHandler {
     }
 
     static Jdbi on(Connection lent) {
-        Jdbi jdbi = ParsedSql.sharedWith(Jdbi.create(() -> lent));
+        Jdbi jdbi = JdbiParseCache.sharedWith(Jdbi.create(() -> lent));
         jdbi.getConfig(Handles.class).setForceEndTransactions(false); // the coordinator ends the open transaction
         return jdbi.setTransactionHandler(new BranchHandles(LocalTransactionHandler.binding()));
     }

@@ -6,7 +6,7 @@ import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.coordinator.Coordinator;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.twophase.internal.database.DatabaseFailure;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  * database, not in the transaction log. So to find an outcome or to abort a transaction, all databases must be asked
  * before the log. Thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class OnePhaseCommit {
     private static final Logger log = LoggerFactory.getLogger(OnePhaseCommit.class);
 
@@ -72,7 +71,7 @@ final class OnePhaseCommit {
      * @return the transaction's outcome, from this commit or from an earlier run
      * @throws TxnException if the outcome is unknown
      */
-    TxnStatus commit(OpenDatabase database, XaBranch branch, Coordinator coordinator) {
+    TxnStatus commit(OpenDatabase database, XaBranch branch, CoordinatorEngine coordinator) {
         String gid = branch.xid().gid();
         String reason = "it was decided before";
         try {
@@ -135,7 +134,7 @@ final class OnePhaseCommit {
      * @param coordinator asks the transaction log
      * @throws TxnException if a database or the log does not answer
      */
-    TxnStatus resolve(String gid, String reason, Coordinator coordinator) {
+    TxnStatus resolve(String gid, String reason, CoordinatorEngine coordinator) {
         return prevent(gid, reason).orElseGet(() -> coordinator.resolve(gid));
     }
 

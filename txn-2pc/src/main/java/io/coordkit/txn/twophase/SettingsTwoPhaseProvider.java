@@ -17,7 +17,6 @@ import io.coordkit.jdbc.internal.xa.FreshXaSource;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TwoPhase;
-import io.coordkit.txn.coordinator.CoordinatorSettings;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TwoPhaseProvider;
@@ -40,7 +39,6 @@ import javax.sql.XADataSource;
  * Opens a {@link TwoPhaseCoordinator} from the application's settings. The coordinator opens its transaction log
  * itself, and closes it at the end.
  */
-@SuppressWarnings("deprecation")
 public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAccess.Provider, PartProvider<TwoPhase> {
     private static final String PREFIX = "coordkit.two-phase";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -76,7 +74,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 own.refuseUnread();
             }
             databases.refuseUnread();
-            CoordinatorSettings.apply(builder, PREFIX, settings, observer, opened);
+            builder.configure(PREFIX, settings, observer, opened);
             TccSetting.NAME.find(settings).ifPresent(name -> builder.name(apartFromTcc(name, context)));
             return () -> builder.open(context);
         } catch (IllegalArgumentException e) {

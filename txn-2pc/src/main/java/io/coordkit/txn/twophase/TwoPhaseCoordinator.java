@@ -1,10 +1,12 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
 import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.InDoubt;
@@ -13,15 +15,16 @@ import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.CoordinatedService;
-import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
-import io.coordkit.txn.coordinator.DetachedInquiries;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
 import io.coordkit.txn.internal.SingleRuns;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +64,6 @@ import org.slf4j.LoggerFactory;
  * "Transaction Management in the R* Distributed Database Management System", 1986, for presumed abort; X/Open,
  * "Distributed Transaction Processing: The XA Specification", 1991.
  */
-@SuppressWarnings("deprecation")
 public final class TwoPhaseCoordinator extends CoordinatedService implements TwoPhase {
     private static final Logger log = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
     private static final Duration PURGE_EVERY = Duration.ofMinutes(10);
@@ -82,7 +84,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     private final List<InDoubtScan> scans;
 
     private TwoPhaseCoordinator(
-            Coordinator coordinator,
+            CoordinatorEngine coordinator,
             Map<String, OpenDatabase> databases,
             @Nullable OnePhaseCommit onePhase,
             List<InDoubtScan> scans,
@@ -107,7 +109,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     @Override
     public TwoPhaseCall begin(String gid) {
-        return new TwoPhaseRun(gid, coordinator(), databases, onePhase, earlierRuns, scheduler, current, serial);
+        return new TwoPhaseRun(gid, engine(), databases, onePhase, earlierRuns, scheduler, current, serial);
     }
 
     @Override
@@ -138,7 +140,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         TxnNames.gid(gid);
         return onePhase == null
                 ? super.resolve(gid)
-                : onePhase.resolve(gid, "resolved before it was decided", coordinator());
+                : onePhase.resolve(gid, "resolved before it was decided", engine());
     }
 
     @Override
@@ -159,7 +161,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     }
 
     private void purge() {
-        Objects.requireNonNull(onePhase).purge(coordinator().retention());
+        Objects.requireNonNull(onePhase).purge(engine().retention());
     }
 
     /**
@@ -191,6 +193,10 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private Builder() {
             // Short, because the name is part of the XA ids.
             name("c" + Long.toString(UUID.randomUUID().getMostSignificantBits() >>> 34, Character.MAX_RADIX));
+        }
+
+        void configure(String prefix, Settings settings, CoordObserver observer, Deque<Runnable> opened) {
+            applySettings(prefix, settings, observer, opened);
         }
 
         @Override
@@ -285,7 +291,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             Map<String, OpenDatabase> opened = new ConcurrentHashMap<>();
             OnePhaseCommit outcomes = onePhase ? new OnePhaseCommit() : null;
             try {
-                Coordinator coordinator = build(identity -> {
+                CoordinatorEngine coordinator = startEngine(identity -> {
                     DatabaseOpener.openAll(databases.values(), schemas, identity, context, opened);
                     if (outcomes != null) {
                         opened.values().forEach(outcomes::add);
@@ -295,7 +301,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                 SystemScheduler scheduler = new SystemScheduler("coordkit-2pc-timer");
 
                 Map<String, InquiryEndpoint> homes =
-                        DetachedInquiries.of(Map.of(home(), coordinator.inquiries()), scheduler);
+                        NonBlockingInquiries.of(Map.of(home(), coordinator.inquiries()), scheduler);
                 List<InDoubtScan> scans = opened.values().stream()
                         .map(database -> new InDoubtScan(
                                 database, new CoordinatorInDoubt(database, home(), homes), scheduler, scanEvery))

@@ -9,9 +9,9 @@ import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TwoPhase.TwoPhaseCall;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.coordinator.Coordinator;
-import io.coordkit.txn.coordinator.Start;
-import io.coordkit.txn.coordinator.Terms;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.TxnStart;
+import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnNames;
@@ -33,19 +33,18 @@ import org.slf4j.LoggerFactory;
  * A two-phase commit that the application has begun but not run yet. Collects its options, then runs it. Not
  * thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class TwoPhaseRun implements TwoPhaseCall {
     private static final Logger log = LoggerFactory.getLogger(TwoPhaseRun.class);
 
     private final String gid;
-    private final Coordinator coordinator;
+    private final CoordinatorEngine coordinator;
     private final Map<String, OpenDatabase> databases;
     private final @Nullable OnePhaseCommit onePhase;
     private final EarlierRuns earlierRuns;
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
     private final AtomicInteger serial;
-    private Terms terms = Terms.DEFAULTS;
+    private TxnTerms terms = TxnTerms.DEFAULTS;
 
     /**
      * @param onePhase commits transactions that use only one database; null to commit them in two phases as well
@@ -54,7 +53,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
      */
     TwoPhaseRun(
             String gid,
-            Coordinator coordinator,
+            CoordinatorEngine coordinator,
             Map<String, OpenDatabase> databases,
             @Nullable OnePhaseCommit onePhase,
             EarlierRuns earlierRuns,
@@ -110,9 +109,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     private <T> Outcome<T> begin(
-            TwoPhaseBody<T> body, Coordinator.Runner<T> runner, @Nullable OnePhaseCommit committing)
+            TwoPhaseBody<T> body, CoordinatorEngine.Runner<T> runner, @Nullable OnePhaseCommit committing)
             throws InterruptedException {
-        Start start = coordinator.start(terms);
+        TxnStart start = coordinator.start(terms);
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
         Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));
         XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, timeLeft, serial);
@@ -179,7 +178,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
                     || coordinator.hasCommitOf(gid, writers)
                     || writers.isEmpty();
             return applies
-                    ? Coordinator.answer(earlier, value)
+                    ? CoordinatorEngine.answer(earlier, value)
                     : new Outcome.Unknown<>(gid, new OtherWorkException(gid, "in another database than " + writers));
         } catch (TxnException e) {
             return new Outcome.Unknown<>(gid, e);

@@ -15,7 +15,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.coordinator.DetachedInquiries;
+import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
 import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.BranchCall;
@@ -68,7 +68,6 @@ import org.slf4j.LoggerFactory;
  *
  * @param <P> the type of the payload
  */
-@SuppressWarnings("deprecation")
 public final class XaParticipant<P> implements BranchEndpoint {
     private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     /**
@@ -120,7 +119,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
         this.retention = parts.retention;
         this.scheduler = new SystemScheduler("coordkit-xa-participant-timer");
         this.threads = Threads.ofOpener().chores("coordkit-xa-participant", CHORES);
-        Map<String, InquiryEndpoint> asked = DetachedInquiries.of(parts.homes, scheduler);
+        Map<String, InquiryEndpoint> asked = NonBlockingInquiries.of(parts.homes, scheduler);
         this.threePhase = parts.alone == null || parts.readOnly
                 ? null
                 : ThreePhaseBranches.open(database, asked, parts.alone, scheduler, threads, parts.askEvery);

@@ -3,9 +3,9 @@ package io.coordkit.txn.twophase;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.coordinator.Coordinator;
-import io.coordkit.txn.coordinator.Enlistment;
-import io.coordkit.txn.coordinator.Start;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.EnlistedBranches;
+import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
@@ -33,14 +33,13 @@ import org.slf4j.LoggerFactory;
  * returned, the transaction accepts no new branches. Its public methods are thread-safe, but each connection is for
  * one thread at a time.
  */
-@SuppressWarnings("deprecation")
 public final class XaTransaction implements TwoPhaseTransaction {
     private static final Logger log = LoggerFactory.getLogger(XaTransaction.class);
 
-    private final Enlistment branches;
-    private final Coordinator coordinator;
+    private final EnlistedBranches branches;
+    private final CoordinatorEngine coordinator;
     private final Map<String, OpenDatabase> databases;
-    private final Start start;
+    private final TxnStart start;
     private final Supplier<Duration> timeLeft;
     private final AtomicInteger serial;
 
@@ -58,12 +57,12 @@ public final class XaTransaction implements TwoPhaseTransaction {
     /** @param serial counts the branches of the coordinator */
     XaTransaction(
             String gid,
-            Coordinator coordinator,
+            CoordinatorEngine coordinator,
             Map<String, OpenDatabase> databases,
-            Start start,
+            TxnStart start,
             Supplier<Duration> timeLeft,
             AtomicInteger serial) {
-        this.branches = new Enlistment(gid, coordinator.participants());
+        this.branches = new EnlistedBranches(gid, coordinator.participants());
         this.coordinator = coordinator;
         this.databases = databases;
         this.start = start;

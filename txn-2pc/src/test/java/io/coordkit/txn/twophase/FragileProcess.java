@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.testkit.TooLate;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.LogIdentity;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
@@ -45,7 +45,6 @@ import org.postgresql.PGConnection;
  * the answer. If the process itself dies, its connections are closed, and its later calls have no effect and no answer.
  * Thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class FragileProcess {
     /** Methods that are called only if a database ends a branch by itself. They are no points. */
     private static final Set<String> NOT_USED =
@@ -238,7 +237,7 @@ final class FragileProcess {
 
     /** @param kill kills the server and starts it again, or does something else to it */
     TxnLog around(TxnLog log, Runnable kill) {
-        LogIdentity.of(log, "test/1"); // so that the first decision that passes is a transaction's
+        StoredLogId.of(log, "test/1"); // so that the first decision that passes is a transaction's
         return (TxnLog) Proxy.newProxyInstance(
                 TxnLog.class.getClassLoader(), log.getClass().getInterfaces(), (proxy, method, arguments) -> {
                     if (OF_ADMINISTRATION.contains(method.getName()) || method.getDeclaringClass() == Object.class) {

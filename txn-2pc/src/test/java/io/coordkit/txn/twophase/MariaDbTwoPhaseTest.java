@@ -12,8 +12,8 @@ import io.coordkit.testkit.server.TcpProxy;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnBranch;
@@ -48,7 +48,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** On two MariaDB servers, each test with databases of its own. */
-@SuppressWarnings("deprecation")
 class MariaDbTwoPhaseTest extends TwoPhaseContract {
     /** The prefix of the gids that a dead coordinator has left. */
     private static final String LEFT = "left-";
@@ -365,7 +364,7 @@ class MariaDbTwoPhaseTest extends TwoPhaseContract {
     /** A hundred branches, every second one with a commit in the log. */
     private static void leavePrepared(XaDatabase database, TxnLog log, int from) throws Exception {
         Instant deadline = log.now().plusSeconds(3600);
-        OpenDatabase dead = OpenDatabase.open(database, LogIdentity.of(log, "dead/1"));
+        OpenDatabase dead = OpenDatabase.open(database, StoredLogId.of(log, "dead/1"));
         for (int number = from; number < from + 100; number++) {
             String gid = LEFT + number;
             XaBranch branch = dead.begin(

@@ -115,7 +115,7 @@ public class MistakesTest {
             mistake(
                     "takes all logs of one name for one",
                     "X54",
-                    in("core.LogIdentity", named("of"), FixedValue.value("default"))),
+                    in("core.internal.StoredLogId", named("of"), FixedValue.value("default"))),
             mistake(
                     "takes unknown for done",
                     "X9 X10 X12",
@@ -128,7 +128,7 @@ public class MistakesTest {
                     "forgets the last resource",
                     "X15 X16",
                     in(
-                            "coordinator.DecisionWriter",
+                            "coordinator.internal.DecisionWriter",
                             named("with"),
                             MethodCall.invoke(named("inLog")).withArgument(1))),
             mistake("votes also when alone", "X17 X19", in("twophase.XaTransaction", named("onlyBranch"), empty())),
@@ -140,7 +140,7 @@ public class MistakesTest {
                     "knows nothing of what was decided",
                     "X18",
                     in("twophase.OnePhaseCommit", named("prevent"), empty()),
-                    in("coordinator.Coordinator", named("outcome"), empty())),
+                    in("coordinator.internal.CoordinatorEngine", named("outcome"), empty())),
             mistake(
                     "takes a lost answer for an abort",
                     "X17 X19",
@@ -252,7 +252,10 @@ public class MistakesTest {
                                     .method(named("discard").and(isDeclaredBy(XaPool.class)))
                                     .stub()
                                     .on(any())))),
-            mistake("asks one after the other", "X41", in("coordinator.DetachedInquiries", named("ask"), Waits.class)),
+            mistake(
+                    "asks one after the other",
+                    "X41",
+                    in("coordinator.internal.NonBlockingInquiries", named("ask"), Waits.class)),
             mistake(
                     "does not see its own cancel",
                     "X32 X42",

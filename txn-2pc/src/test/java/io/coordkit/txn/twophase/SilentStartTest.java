@@ -9,8 +9,8 @@ import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Timeout;
  * database work, and the branches in doubt are ended when the server answers again.
  */
 @Timeout(180)
-@SuppressWarnings("deprecation")
 class SilentStartTest {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -93,7 +92,7 @@ class SilentStartTest {
 
     /** As a coordinator that has died. */
     private void leavePrepared(String gid) throws Exception {
-        OpenDatabase database = OpenDatabase.open(shop(), LogIdentity.of(log, "test/1"));
+        OpenDatabase database = OpenDatabase.open(shop(), StoredLogId.of(log, "test/1"));
         Instant over = Instant.now().minusSeconds(60);
         XaBranch branch =
                 database.begin(connection -> BranchXid.of(gid, "1", over, connection, 1, "default", "dead/1"), false);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** A coordinator whose databases answer slowly when it starts keeps its lease, and claims each transaction once. */
 @Timeout(120)
-@SuppressWarnings("deprecation")
 class SlowStartTest {
     private static final Duration LEASE = Duration.ofMillis(500);
     private static final Duration SLOW = Duration.ofSeconds(2);
@@ -60,7 +59,7 @@ class SlowStartTest {
         JdbcDataSource shop = database();
         String owner;
         try (Connection connection = shop.getConnection()) {
-            owner = TestShop.owner(connection, LogIdentity.of(log, dead));
+            owner = TestShop.owner(connection, StoredLogId.of(log, dead));
         }
         for (int i = 0; i < LEFT; i++) {
             String gid = "left-" + i;

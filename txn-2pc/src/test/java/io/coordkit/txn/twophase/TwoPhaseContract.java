@@ -23,8 +23,8 @@ import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
-import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
@@ -84,7 +84,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("contract")
 @ExtendWith(Conformance.class)
 @Timeout(120)
-@SuppressWarnings("deprecation")
 abstract class TwoPhaseContract {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration PATIENCE = SECOND.multipliedBy(20);
@@ -218,7 +217,7 @@ abstract class TwoPhaseContract {
 
     /** The log's identity, as databases store it. */
     private String identity() {
-        return LogIdentity.of(log, "test/1");
+        return StoredLogId.of(log, "test/1");
     }
 
     private static void insert(TwoPhaseTransaction tx, String resource, String id) throws SQLException {
@@ -766,7 +765,7 @@ abstract class TwoPhaseContract {
         JdbcDataSource elsewhere = new JdbcDataSource();
         elsewhere.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0");
         TxnLog other = SqlTxnLog.using(elsewhere);
-        OpenDatabase zombie = OpenDatabase.open(orders, LogIdentity.of(other, "dead/1"));
+        OpenDatabase zombie = OpenDatabase.open(orders, StoredLogId.of(other, "dead/1"));
         opened.add(zombie);
         XaBranch branch = zombie.begin(
                 connection -> BranchXid.of(gid, "1", Instant.EPOCH, connection, 1, "twin", "dead/1"), false);

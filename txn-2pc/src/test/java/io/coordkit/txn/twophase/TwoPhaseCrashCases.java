@@ -15,9 +15,9 @@ import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseCall;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.LogIdentity;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
@@ -68,7 +68,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * by {@code plays} and {@code branchesOnKilledServers}.
  */
 @Timeout(600)
-@SuppressWarnings("deprecation")
 abstract class TwoPhaseCrashCases extends CrashCases {
     static final int MAX_BRANCHES = CrashDatabases.COUNT;
 
@@ -325,7 +324,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             for (int i = 0; i < branches; i++) {
                 int number = i + 1;
                 OpenDatabase database =
-                        OpenDatabase.open(CrashDatabases.database(i, databases().source(i)), LogIdentity.of(log, dead));
+                        OpenDatabase.open(CrashDatabases.database(i, databases().source(i)), StoredLogId.of(log, dead));
                 XaBranch branch = database.begin(
                         connection ->
                                 BranchXid.of(gid, Integer.toString(number), deadline, connection, number, gid, dead),

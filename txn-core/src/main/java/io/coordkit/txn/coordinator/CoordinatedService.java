@@ -5,18 +5,16 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.internal.SingleRuns;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The common part of the services for all kinds of transactions. It delegates to a {@link Coordinator}. Thread-safe.
- */
-@SuppressWarnings("deprecation")
+/** The common part of the services for all kinds of transactions. Thread-safe. */
 public abstract class CoordinatedService implements TxnService {
-    private final Coordinator coordinator;
+    private final CoordinatorEngine coordinator;
 
     @SuppressWarnings("this-escape") // nothing is called before runOnce
     private final SingleRuns singleRuns = new SingleRuns(this::outcomeOfThisKind, System::nanoTime);
@@ -27,11 +25,26 @@ public abstract class CoordinatedService implements TxnService {
      */
     @Deprecated(since = "0.1.0")
     protected CoordinatedService(Coordinator coordinator) {
+        this(coordinator.engine);
+    }
+
+    /** Internal: the engine is closed together with this service. */
+    protected CoordinatedService(CoordinatorEngine coordinator) {
         this.coordinator = coordinator;
     }
 
-    /** The coordinator that runs the transactions. */
+    /**
+     * The coordinator that runs the transactions.
+     *
+     * @deprecated Applications use the public methods of this service.
+     */
+    @Deprecated(since = "0.1.0")
     protected final Coordinator coordinator() {
+        return new Coordinator(coordinator);
+    }
+
+    /** Internal: the engine that runs the transactions. */
+    protected final CoordinatorEngine engine() {
         return coordinator;
     }
 

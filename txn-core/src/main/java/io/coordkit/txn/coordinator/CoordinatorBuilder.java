@@ -1,19 +1,26 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.Settings;
 import io.coordkit.config.internal.TccSetting;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
-import io.coordkit.txn.core.LogIdentity;
-import io.coordkit.txn.core.Membership;
+import io.coordkit.txn.coordinator.internal.BranchCaller;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.CoordinatorRuntime;
+import io.coordkit.txn.coordinator.internal.CoordinatorThreads;
+import io.coordkit.txn.coordinator.internal.LogOfKind;
 import io.coordkit.txn.core.RetrySchedule;
+import io.coordkit.txn.core.internal.LogMembership;
 import io.coordkit.txn.core.internal.PlainLogAccess;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <B> the kind of builder
  */
-@SuppressWarnings("deprecation")
 public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private final Map<String, BranchEndpoint> participants = new LinkedHashMap<>();
     private final Set<String> replaced = new HashSet<>();
@@ -55,8 +61,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private Runnable afterClose = () -> {};
     private Optional<String> newOwner = Optional.empty();
 
-    /** @deprecated Internal: only Coordkit's own builders extend this class. */
-    @Deprecated(since = "0.1.0")
+    /** Internal: only Coordkit's own builders extend this class. */
     protected CoordinatorBuilder() {}
 
     /** This builder, with its own type. */
@@ -261,12 +266,24 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
+     * Internal: configures this builder from settings, and opens the log and the endpoints that they name.
+     *
+     * @param prefix the prefix of the settings' names, for messages
+     * @param opened gets a task for each opened object, which closes that object
+     */
+    protected final void applySettings(String prefix, Settings settings, CoordObserver events, Deque<Runnable> opened) {
+        BuilderSettings.apply(self(), prefix, settings, events, opened);
+    }
+
+    /**
      * Starts the coordinator. When this method returns, the coordinator has taken over unfinished transactions whose
      * coordinators have no lease any more.
      *
      * @throws ConfigurationException if no transaction log was set
      * @throws io.coordkit.txn.TxnException if the log cannot be read
+     * @deprecated Applications call {@code open()} on the builder of their coordinator.
      */
+    @Deprecated(since = "0.1.0")
     protected final Coordinator build() {
         return build(identity -> Map.of());
     }
@@ -275,8 +292,19 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * Starts the coordinator like {@link #build()}, with additional participants.
      *
      * @param more opens these participants. Its argument is the random id of the transaction log
+     * @deprecated Applications call {@code open()} on the builder of their coordinator.
      */
+    @Deprecated(since = "0.1.0")
     protected final Coordinator build(Function<String, Map<String, ? extends BranchEndpoint>> more) {
+        return new Coordinator(startEngine(more));
+    }
+
+    /**
+     * Internal: starts the coordinator, and takes over unfinished transactions.
+     *
+     * @param more opens additional participants. Its argument is the random id of the transaction log
+     */
+    protected final CoordinatorEngine startEngine(Function<String, Map<String, ? extends BranchEndpoint>> more) {
         ModuleVersions.requireOneVersion();
         if (log == null) {
             throw new ConfigurationException("A coordinator needs a log: call log(...)");
@@ -285,15 +313,15 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
         CoordObserver ofKind = observer.forBackend(kind());
         CoordinatorThreads threads = new CoordinatorThreads(new SystemScheduler("coordkit-txn-timer"), logTimeout);
         try {
-            String identity = threads.askLog(() -> LogIdentity.of(known, "identity/1"));
+            String identity = threads.askLog(() -> StoredLogId.of(known, "identity/1"));
             Map<String, BranchEndpoint> all = new LinkedHashMap<>(participants);
             more.apply(identity).forEach((own, endpoint) -> add(all, own, endpoint));
             // Last, because it replaces a running coordinator of this name.
-            Membership membership = threads.askLog(() -> {
+            LogMembership membership = threads.askLog(() -> {
                 newOwner.ifPresent(service -> LogOwner.claim(known, service));
-                return Membership.join(known, name, lease, threads.scheduler(), threads::onLogThread);
+                return LogMembership.join(known, name, lease, threads.scheduler(), threads::onLogThread);
             });
-            Coordinator coordinator = new Coordinator(new CoordinatorRuntime(
+            CoordinatorEngine coordinator = new CoordinatorEngine(new CoordinatorRuntime(
                     LogOfKind.of(known, kind(), all.keySet()),
                     home,
                     identity,

@@ -1,106 +1,52 @@
 package io.coordkit.txn.coordinator;
 
-import io.coordkit.txn.Payload;
-import io.coordkit.txn.TxnException;
+import io.coordkit.txn.coordinator.internal.EnlistedBranches;
 import io.coordkit.txn.spi.TxnBranch;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Internal: collects the branches of a transaction while its body runs. Not thread-safe.
+ * Internal: the released name of {@code EnlistedBranches}, which does the work and describes it.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
 @Deprecated(since = "0.1.0")
 public final class Enlistment {
-    private final String gid;
-    private final Set<String> participants;
-    private final List<TxnBranch> branches = new ArrayList<>();
-    private @Nullable TxnException broken;
-    private boolean ended;
+    private final EnlistedBranches branches;
 
-    /** @param participants the names of the participants that can get a branch */
     public Enlistment(String gid, Set<String> participants) {
-        this.gid = gid;
-        this.participants = participants;
+        this.branches = new EnlistedBranches(gid, participants);
     }
 
-    /** The transaction's global id. */
     public String gid() {
-        return gid;
+        return branches.gid();
     }
 
-    /**
-     * Adds a branch.
-     *
-     * @return the branch's id: 1 for the first branch, 2 for the second, and so on. So if the body runs again, the same
-     *     work gets the same id
-     * @throws IllegalArgumentException if no participant of that name is registered
-     */
     public String enlist(String participant, byte[] payload) {
-        if (!participants.contains(participant)) {
-            throw new IllegalArgumentException("participant must be one of "
-                    + participants.stream().sorted().toList() + ", was '" + participant + "'");
-        }
-        String id = Integer.toString(next());
-        add(new TxnBranch(id, participant, Payload.of(payload)));
-        return id;
+        return branches.enlist(participant, payload);
     }
 
-    /** The branches so far, as a view that cannot be changed. */
     public List<TxnBranch> branches() {
-        return Collections.unmodifiableList(branches);
+        return branches.branches();
     }
 
-    /** The number of the next branch, from 1. */
     public int next() {
-        if (ended) {
-            throw new IllegalStateException("Transaction '" + gid + "' takes no more branches: its body has returned");
-        }
-        return branches.size() + 1;
+        return branches.next();
     }
 
-    /** Adds a branch that has its id already. */
     public void add(TxnBranch branch) {
         branches.add(branch);
     }
 
-    /**
-     * Makes this transaction fail, because another transaction had joined it and has failed. Perhaps only a part of the
-     * other one's work is done. So this transaction must not commit, even if its body catches the failure.
-     *
-     * @param joined the global id (gid) of the other transaction
-     */
     public void fail(String joined, Throwable cause) {
-        if (broken == null) {
-            broken = new TxnException(
-                    "This run of transaction '" + gid + "' cannot commit, because '" + joined
-                            + "', which had joined it, failed: " + cause.getMessage(),
-                    cause);
-        }
+        branches.fail(joined, cause);
     }
 
-    /**
-     * Checks that no transaction which had joined this one has failed.
-     *
-     * @throws TxnException if such a transaction has failed
-     */
     public void requireWhole() {
-        if (broken != null) {
-            throw broken;
-        }
+        branches.requireWhole();
     }
 
-    /**
-     * Accepts no more branches.
-     *
-     * @return all branches
-     */
     public List<TxnBranch> end() {
-        ended = true;
-        return List.copyOf(branches);
+        return branches.end();
     }
 }

@@ -1,13 +1,20 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.txn.coordinator.internal.TxnStart;
 import java.time.Instant;
 
 /**
- * Internal: the beginning of a transaction. Immutable.
+ * Internal: the released name of {@code TxnStart}, which does the work and describes it.
  *
- * @param nanos when it began, in nanoseconds of the coordinator's monotonic clock
- * @param deadline the transaction's deadline by the log's clock; no commit is decided after it
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
 @Deprecated(since = "0.1.0")
-public record Start(Terms terms, long nanos, Instant deadline) {}
+public record Start(Terms terms, long nanos, Instant deadline) {
+    static Start wrap(TxnStart start) {
+        return new Start(Terms.wrap(start.terms()), start.nanos(), start.deadline());
+    }
+
+    TxnStart unwrap() {
+        return new TxnStart(terms.unwrap(), nanos, deadline);
+    }
+}

@@ -1,64 +1,44 @@
 package io.coordkit.txn.coordinator;
 
+import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.spi.Operation;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * Internal: the caller's options for one transaction. Immutable.
+ * Internal: the released name of {@code TxnTerms}, which does the work and describes it.
  *
- * @param timeout how long the transaction may stay undecided
- * @param patience the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
- * @param rounds the operations that all branches are asked to do before the decision, one after the other
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
 @Deprecated(since = "0.1.0")
 public record Terms(Duration timeout, Duration patience, List<Operation> rounds) {
-    /** A timeout of 10 s, no wait after the decision, and one round of calls. */
-    public static final Terms DEFAULTS = new Terms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));
-
-    private static final Duration MIN = Duration.ofMillis(1);
-    private static final Duration MAX = Duration.ofHours(1);
+    public static final Terms DEFAULTS = wrap(TxnTerms.DEFAULTS);
 
     public Terms {
         rounds = List.copyOf(rounds);
     }
 
-    /**
-     * The same options for a three-phase commit, which has two rounds. In the second round, all branches are told that
-     * all have voted yes.
-     */
+    static Terms wrap(TxnTerms terms) {
+        return new Terms(terms.timeout(), terms.patience(), terms.rounds());
+    }
+
+    TxnTerms unwrap() {
+        return new TxnTerms(timeout, patience, rounds);
+    }
+
     public Terms threePhase() {
-        return new Terms(timeout, patience, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT));
+        return wrap(unwrap().threePhase());
     }
 
-    /** Whether this is a three-phase commit, in which the branches learn the result of the vote before the decision. */
     public boolean isThreePhase() {
-        return rounds.size() > 1;
+        return unwrap().isThreePhase();
     }
 
-    /**
-     * The same options with another timeout.
-     *
-     * @param newTimeout 1 ms to 1 hour
-     */
     public Terms withTimeout(Duration newTimeout) {
-        return new Terms(checked("timeout", newTimeout), patience, rounds);
+        return wrap(unwrap().withTimeout(newTimeout));
     }
 
-    /**
-     * The same options with another wait after the decision.
-     *
-     * @param newPatience 1 ms to 1 hour
-     */
     public Terms withPatience(Duration newPatience) {
-        return new Terms(timeout, checked("patience", newPatience), rounds);
-    }
-
-    private static Duration checked(String field, Duration value) {
-        if (value.compareTo(MIN) < 0 || value.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException(field + " must be between " + MIN + " and " + MAX + ", was " + value);
-        }
-        return value;
+        return wrap(unwrap().withPatience(newPatience));
     }
 }

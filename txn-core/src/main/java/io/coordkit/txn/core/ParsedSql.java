@@ -1,25 +1,18 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.txn.core.internal.JdbiParseCache;
 import org.jdbi.v3.core.config.Configurable;
-import org.jdbi.v3.core.statement.ColonPrefixSqlParser;
-import org.jdbi.v3.core.statement.SqlParser;
-import org.jdbi.v3.core.statement.SqlStatements;
 
 /**
- * Internal: a shared cache of SQL statements that Jdbi has parsed. Without it, Jdbi would parse every statement again
- * for each borrowed connection. This took a third of a participant's processor time. Thread-safe.
+ * Internal: the released name of {@code JdbiParseCache}, which does the work and describes it.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */
 @Deprecated(since = "0.1.0")
 public final class ParsedSql {
-    /** Keeps the latest 1,000 statements. */
-    private static final SqlParser PARSER = new ColonPrefixSqlParser();
-
     private ParsedSql() {}
 
-    /** Makes a {@code Jdbi} or a handle use the cache, and returns it. */
     public static <T extends Configurable<T>> T sharedWith(T jdbi) {
-        return jdbi.configure(SqlStatements.class, statements -> statements.setSqlParser(PARSER));
+        return JdbiParseCache.sharedWith(jdbi);
     }
 }

@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation")
 class BoundedConnectionsTest {
     private static final int A_MINUTE = 60_000;
     private static final int LIMIT = 60_007;

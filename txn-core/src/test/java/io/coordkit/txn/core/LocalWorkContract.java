@@ -34,7 +34,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** An application's writes are committed if and only if the decision to commit is. */
-@SuppressWarnings("deprecation")
 abstract class LocalWorkContract {
     private static final Duration LONG = Duration.ofMinutes(10);
     /** The log repeats work that loses conflicts for at least this time. */

@@ -26,7 +26,6 @@ import org.postgresql.core.BaseConnection;
 
 /** The interfaces of PostgreSQL's driver on a borrowed connection. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("deprecation")
 class PostgreSqlCopyTest {
     private static final String COPY_IN = "COPY items FROM STDIN";
 

@@ -15,7 +15,6 @@ import java.time.Duration;
  * So the saga's row is not locked while the step works, and a cancellation or a new owner need not wait for it. The row
  * is locked earlier only by a mark of doubt, or after a takeover. Thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class LocalSteps {
     private static final SqlRetryPolicy AFTER_CONTENTION =
             new SqlRetryPolicy(Duration.ofSeconds(1), 3, SqlErrors::isContention);

@@ -25,7 +25,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One call to the participant of a saga's current step, and what its failures mean. Not thread-safe. */
-@SuppressWarnings("deprecation")
 final class RemoteCall {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
 

@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A call is done, refused or unknown. An unknown call is repeated. Only a refusal of an action aborts the saga.
  */
-@SuppressWarnings("deprecation")
 final class StepAttempt<I> {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
 

@@ -8,8 +8,8 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.PurgeRateLimit;
-import io.coordkit.txn.coordinator.Answers;
-import io.coordkit.txn.coordinator.DetachedInquiries;
+import io.coordkit.txn.coordinator.internal.AnswerText;
+import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.internal.NamedLogs;
@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Several processes can use the same table. Each inquiry is then made by only one of them. Thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class ReservationSweeper {
     private static final Logger logger = LoggerFactory.getLogger(ReservationSweeper.class);
     private static final int BATCH = 100;
@@ -118,7 +117,7 @@ final class ReservationSweeper {
                 database,
                 table,
                 runtime.stores().pollOf(runtime.client().source(), table.name()),
-                DetachedInquiries.of(runtime.homes(), runtime.scheduler()),
+                NonBlockingInquiries.of(runtime.homes(), runtime.scheduler()),
                 runtime.client().threads(),
                 call -> end(runtime.workers(), branches, call),
                 runtime.ttl(),
@@ -254,7 +253,7 @@ final class ReservationSweeper {
                     reservation.gid(),
                     reservation.branch(),
                     attempt,
-                    Answers.line(null, failure),
+                    AnswerText.line(null, failure),
                     reservation.origin().home(),
                     delay.toMillis());
             return;
@@ -265,7 +264,7 @@ final class ReservationSweeper {
                     reservation.gid(),
                     reservation.branch(),
                     attempt,
-                    failure == null ? "not decided yet" : Answers.line(null, failure),
+                    failure == null ? "not decided yet" : AnswerText.line(null, failure),
                     delay.toMillis());
             return;
         }

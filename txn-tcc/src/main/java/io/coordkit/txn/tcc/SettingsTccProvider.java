@@ -8,7 +8,6 @@ import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
-import io.coordkit.txn.coordinator.CoordinatorSettings;
 import io.coordkit.txn.internal.ParticipantProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TccProvider;
@@ -19,7 +18,6 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** Creates a coordinator and its log from settings. */
-@SuppressWarnings("deprecation")
 public final class SettingsTccProvider implements TccProvider, ParticipantProvider, PartProvider<Tcc> {
     /** Called by {@link ServiceLoader}. */
     public SettingsTccProvider() {}
@@ -33,7 +31,7 @@ public final class SettingsTccProvider implements TccProvider, ParticipantProvid
     @Override
     public Supplier<Tcc> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
         TccCoordinator.Builder builder = TccCoordinator.builder();
-        CoordinatorSettings.apply(builder, "coordkit.tcc", settings, observer, opened);
+        builder.configure("coordkit.tcc", settings, observer, opened);
         return builder::open;
     }
 

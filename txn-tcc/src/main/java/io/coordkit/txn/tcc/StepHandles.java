@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
-import io.coordkit.txn.core.ParsedSql;
+import io.coordkit.txn.core.internal.JdbiParseCache;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -19,7 +19,6 @@ import org.slf4j.LoggerFactory;
  * Opens Jdbi's handles for the steps of a participant. Runs the actions of their {@code afterCommit} and
  * {@code afterRollback} when the step's transaction has ended. Thread-safe.
  */
-@SuppressWarnings("deprecation")
 final class StepHandles {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
@@ -27,7 +26,8 @@ final class StepHandles {
     private static final ThreadLocal<@Nullable Step> CURRENT = new ThreadLocal<>();
 
     /** All steps use the same Jdbi, because a new one would parse each statement again. */
-    private final Jdbi jdbi = ParsedSql.sharedWith(Jdbi.create(() -> current().lent()))
+    private final Jdbi jdbi = JdbiParseCache.sharedWith(
+                    Jdbi.create(() -> current().lent()))
             .setTransactionHandler(new StepTransaction(LocalTransactionHandler.binding()));
 
     /** The business logic of one operation. */

@@ -1,12 +1,16 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.config.Settings;
+import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.coordinator.CoordinatedService;
-import io.coordkit.txn.coordinator.Coordinator;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.internal.SingleRuns;
 import java.time.Duration;
+import java.util.Deque;
+import java.util.Map;
 
 /**
  * Coordinates Try-Confirm-Cancel (TCC) transactions inside the application. Its log is durable, and several
@@ -40,7 +44,6 @@ import java.time.Duration;
  * insert; Lampson and Sturgis, "Crash Recovery in a Distributed Data Storage System", 1979, for repeating idempotent
  * operations.
  */
-@SuppressWarnings("deprecation")
 public final class TccCoordinator extends CoordinatedService implements Tcc {
     /**
      * The transaction whose body runs on the current thread. Each coordinator has its own variable, because a
@@ -49,7 +52,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<TccEnlistment> current = new ThreadLocal<>();
 
-    private TccCoordinator(Coordinator coordinator) {
+    private TccCoordinator(CoordinatorEngine coordinator) {
         super(coordinator);
     }
 
@@ -60,7 +63,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
 
     @Override
     public TccCall begin(String gid) {
-        return new TccRun(gid, coordinator(), current);
+        return new TccRun(gid, engine(), current);
     }
 
     @Override
@@ -75,6 +78,10 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
     /** Builds a TCC coordinator. {@link CoordinatorBuilder} lists the defaults. Not thread-safe. */
     public static final class Builder extends CoordinatorBuilder<Builder> {
         private Builder() {}
+
+        void configure(String prefix, Settings settings, CoordObserver observer, Deque<Runnable> opened) {
+            applySettings(prefix, settings, observer, opened);
+        }
 
         @Override
         protected Builder self() {
@@ -94,7 +101,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
          * @throws io.coordkit.txn.TxnException if the log cannot be read
          */
         public Tcc open() {
-            return new TccCoordinator(build());
+            return new TccCoordinator(startEngine(identity -> Map.of()));
         }
     }
 }

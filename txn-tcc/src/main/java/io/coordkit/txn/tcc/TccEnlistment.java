@@ -10,9 +10,9 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.coordinator.Coordinator;
-import io.coordkit.txn.coordinator.Enlistment;
-import io.coordkit.txn.coordinator.Terms;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.EnlistedBranches;
+import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.core.internal.OpenRun;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
@@ -29,13 +29,12 @@ import org.slf4j.LoggerFactory;
  * Lets the body of a transaction add branches, and ends the run after the body. Thread-safe: the threads of a body take
  * turns, and a {@link #call} keeps its turn until it has its result.
  */
-@SuppressWarnings("deprecation")
 final class TccEnlistment implements TccTransaction {
     private static final Logger log = LoggerFactory.getLogger(TccCoordinator.class);
 
-    private final Enlistment branches;
-    private final Coordinator coordinator;
-    private final Terms terms;
+    private final EnlistedBranches branches;
+    private final CoordinatorEngine coordinator;
+    private final TxnTerms terms;
 
     /** Fair, so that a call that already waits is not overtaken by the end of the body. */
     private final ReentrantLock turn = new ReentrantLock(true);
@@ -46,8 +45,8 @@ final class TccEnlistment implements TccTransaction {
     /** The exception of the first {@link #call} that has failed. */
     private @Nullable RuntimeException failedCall;
 
-    TccEnlistment(String gid, Coordinator coordinator, Terms terms) {
-        this.branches = new Enlistment(gid, coordinator.participants());
+    TccEnlistment(String gid, CoordinatorEngine coordinator, TxnTerms terms) {
+        this.branches = new EnlistedBranches(gid, coordinator.participants());
         this.coordinator = coordinator;
         this.terms = terms;
     }
@@ -154,7 +153,8 @@ final class TccEnlistment implements TccTransaction {
      *
      * @param runner runs a transaction that has only enlisted its branches, together with {@code work}
      */
-    <T> Outcome<T> end(T value, Coordinator.Runner<T> runner, @Nullable LocalWork<T> work) throws InterruptedException {
+    <T> Outcome<T> end(T value, CoordinatorEngine.Runner<T> runner, @Nullable LocalWork<T> work)
+            throws InterruptedException {
         return run == null
                 ? runner.run(gid(), coordinator.start(terms), branches.end(), value)
                 : run.end(branches.end(), value, work);

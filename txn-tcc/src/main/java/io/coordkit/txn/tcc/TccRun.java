@@ -4,23 +4,22 @@ import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.Tcc.TccCall;
-import io.coordkit.txn.coordinator.Coordinator;
-import io.coordkit.txn.coordinator.Terms;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction that has not run yet. */
-@SuppressWarnings("deprecation")
 final class TccRun implements TccCall {
     private final String gid;
-    private final Coordinator coordinator;
+    private final CoordinatorEngine coordinator;
     private final ThreadLocal<TccEnlistment> current;
-    private Terms terms = Terms.DEFAULTS;
+    private TxnTerms terms = TxnTerms.DEFAULTS;
 
     /** @param current the transaction whose body runs on the current thread */
-    TccRun(String gid, Coordinator coordinator, ThreadLocal<TccEnlistment> current) {
+    TccRun(String gid, CoordinatorEngine coordinator, ThreadLocal<TccEnlistment> current) {
         this.gid = TxnNames.gid(gid);
         this.coordinator = coordinator;
         this.current = current;
@@ -66,7 +65,7 @@ final class TccRun implements TccCall {
         }
     }
 
-    private <T> Outcome<T> begin(TccBody<T> body, Coordinator.Runner<T> runner, @Nullable LocalWork<T> work)
+    private <T> Outcome<T> begin(TccBody<T> body, CoordinatorEngine.Runner<T> runner, @Nullable LocalWork<T> work)
             throws InterruptedException {
         coordinator.requireReady();
         TccEnlistment transaction = new TccEnlistment(gid, coordinator, terms);

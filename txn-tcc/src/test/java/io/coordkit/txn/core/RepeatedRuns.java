@@ -43,7 +43,6 @@ import java.util.stream.Stream;
  * and the requests of each run. The first run may die before its decision, and the later ones die at the given point.
  * The seed does not fix the timing of threads. Uses only classes that the third release has.
  */
-@SuppressWarnings("deprecation")
 final class RepeatedRuns implements AutoCloseable {
     static final String WRONG_EFFECTS = "the effects differ from the committed branches";
     private static final String GID = "order";

@@ -12,6 +12,7 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.CrashPoint.Moment;
 import io.coordkit.txn.core.CrashPoint.Victim;
+import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -46,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * One transaction with its log, its participant with a database, and coordinators that come and go. A scenario plays on
  * it. Then {@link #recover} starts a process in which nothing dies, and finishes the transaction.
  */
-@SuppressWarnings("deprecation")
 final class SimulatedCluster implements AutoCloseable {
     static final String GID = "gid";
     static final Duration LEASE = Duration.ofSeconds(2);
@@ -99,7 +99,7 @@ final class SimulatedCluster implements AutoCloseable {
         this.branches = branches;
         database.setMaxConnections(20);
         try (TxnLog before = this.store.open(new SimulatedProcess(fatal, 0, any -> {}))) {
-            LogIdentity.of(before, "test/1"); // so that the first decision that passes is the transaction's
+            StoredLogId.of(before, "test/1"); // so that the first decision that passes is the transaction's
         }
         this.process = new SimulatedProcess(fatal, occurrence, this::strike);
         this.participant = new SimulatedParticipant(

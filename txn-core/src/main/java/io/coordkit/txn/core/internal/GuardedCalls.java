@@ -23,7 +23,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the calls of one guarded participant, and repeats a call after a deadlock or a lock timeout. Thread-safe. */
-@SuppressWarnings("deprecation")
 public final class GuardedCalls {
     /** The beginning of the reason of {@link #refusingForbidden}. The rest names the cause and the remedy. */
     public static final String FORBIDDEN = "its code did something forbidden: ";

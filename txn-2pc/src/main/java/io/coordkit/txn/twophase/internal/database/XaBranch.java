@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * one after the other. While the server has not answered a call, the next call waits for 1 s and then fails. So a
  * server that does not answer blocks only one thread. Thread-safe.
  */
-@SuppressWarnings("deprecation")
 public final class XaBranch {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 

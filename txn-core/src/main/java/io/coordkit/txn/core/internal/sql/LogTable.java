@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * Runs the SQL statements on the transaction log's table of decisions. Each write is a single statement, so it takes
  * one round trip and one commit. Its WHERE clause and the primary key make it atomic.
  */
-@SuppressWarnings("deprecation")
 public final class LogTable {
     public static final String NAME = "coordkit_txn_log";
 

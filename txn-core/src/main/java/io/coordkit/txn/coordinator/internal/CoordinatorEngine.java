@@ -1,0 +1,265 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.time.Uninterruptibly;
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.LocalWork;
+import io.coordkit.txn.LogUnavailableException;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TxnAdmin;
+import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.core.internal.InquiryAnswers;
+import io.coordkit.txn.core.internal.OpenRun;
+import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.spi.Decision;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs transactions of every kind. Asks the branches for their votes, decides, and carries out the decision.
+ * The documentation of {@code TccCoordinator} and {@code TwoPhaseCoordinator} says what is promised. Created by a
+ * {@code CoordinatorBuilder}. Thread-safe.
+ */
+public final class CoordinatorEngine implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CoordinatorEngine.class);
+
+    private final CoordinatorRuntime runtime;
+    private final TransactionRunner transactions;
+
+    public CoordinatorEngine(CoordinatorRuntime runtime) {
+        this.runtime = runtime;
+        this.transactions = new TransactionRunner(runtime);
+    }
+
+    /** Takes over the unfinished transactions of coordinators that have no lease any more. */
+    public void recover() {
+        transactions.recover();
+    }
+
+    /** The names of the registered participants. */
+    public Set<String> participants() {
+        return runtime.participants().keySet();
+    }
+
+    /** How long a transaction stays in the log after its decision, if it is finished. */
+    public Duration retention() {
+        return runtime.retention();
+    }
+
+    /** The name of the transaction log. */
+    public String home() {
+        return runtime.home();
+    }
+
+    /** The name of this coordinator in its transaction log: its own name, a slash, and the number of this start. */
+    public String name() {
+        return runtime.membership().coordinator();
+    }
+
+    /**
+     * Checks that new transactions are accepted. This is useful before lengthy work that precedes a transaction.
+     *
+     * @throws IllegalStateException if another coordinator was started later under the same name
+     * @throws io.coordkit.txn.LogUnavailableException if the transaction log has not answered for the length of the
+     *     lease
+     */
+    public void requireReady() {
+        transactions.requireReady();
+    }
+
+    /**
+     * Begins a transaction. Its timeout counts from now.
+     *
+     * @throws IllegalStateException if another coordinator was started later under the same name
+     * @throws io.coordkit.txn.LogUnavailableException if the transaction log has not answered for the length of the
+     *     lease
+     */
+    public TxnStart start(TxnTerms terms) {
+        return transactions.start(terms);
+    }
+
+    /**
+     * Asks the branches for their votes, decides, and returns the outcome.
+     *
+     * @param value the value to return if the transaction commits
+     * @throws InterruptedException if the thread is interrupted before the decision; the transaction is then aborted
+     */
+    public <T> Outcome<T> run(String gid, TxnStart start, List<TxnBranch> branches, T value)
+            throws InterruptedException {
+        return transactions.run(gid, start, branches, value, DecisionWriter.inLog(runtime));
+    }
+
+    /**
+     * Begins a transaction whose body tries branches itself. Its timeout counts from now. Throws as {@link #start}.
+     *
+     * @param branches the number of branches so far
+     */
+    public OpenRun open(String gid, TxnTerms terms, int branches) {
+        return transactions.open(gid, start(terms), branches);
+    }
+
+    /**
+     * Returns the outcome of a transaction that has only one branch, whose database decides alone. Waits for the
+     * decision until the transaction's deadline. An interrupt does not end the wait, but the thread stays interrupted.
+     *
+     * @param decision completes with the database's decision; fails if the decision is unknown
+     */
+    public <T> Outcome<T> alone(String gid, TxnStart start, T value, CompletionStage<TxnStatus> decision) {
+        runtime.observer().on(new CoordEvent.TxnBegan(gid, 1));
+        TxnStatus decided;
+        try {
+            Duration left = start.terms().timeout().minus(runtime.since(start.nanos()));
+            decided = Uninterruptibly.get(decision.toCompletableFuture(), left);
+        } catch (ExecutionException | TimeoutException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            log.warn(
+                    "Transaction {}: its only database did not report the outcome. Call outcome(gid) later, or run: {}",
+                    gid,
+                    TxnCommands.show(gid),
+                    cause);
+            return new Outcome.Unknown<>(gid, cause);
+        }
+        boolean committed = decided.state().isCommit();
+        Duration since = runtime.since(start.nanos());
+        runtime.observer().on(new CoordEvent.TxnDecided(gid, committed, decided.reason(), since));
+        runtime.observer().on(new CoordEvent.TxnFinished(gid, committed, since));
+        return answer(decided, value);
+    }
+
+    /**
+     * Whether the log has a commit that a run with these participants repeats.
+     *
+     * @throws io.coordkit.txn.TxnException if other work has committed the gid, or the log does not answer
+     */
+    public boolean hasCommitOf(String gid, Set<String> participants) {
+        Optional<TxnRecord> commit = runtime.threads()
+                .askLog(() -> runtime.log().find(gid))
+                .filter(entry -> entry.state().isCommit());
+        commit.ifPresent(entry -> RepeatedGids.requireSameWork(runtime, entry, participants));
+        return commit.isPresent();
+    }
+
+    /** Refuses a gid that another kind of transaction has committed. */
+    public void requireSameKind(String gid) {
+        RepeatedGids.requireSameKind(runtime, gid);
+    }
+
+    /** Returns the outcome of a transaction that was already decided when the caller ran it again. */
+    public static <T> Outcome<T> answer(TxnStatus decided, T value) {
+        return decided.state().isCommit()
+                ? new Outcome.Committed<>(decided.gid(), value)
+                : new Outcome.Aborted<>(decided.gid(), decided.reason());
+    }
+
+    /**
+     * Returns a runner for transactions that include local work: writes in the database that contains the transaction
+     * log. The work and the decision are written in one database transaction.
+     *
+     * @throws IllegalStateException if the transaction log is not in a database
+     */
+    public <T> Runner<T> with(LocalWork<T> work) {
+        DecisionWriter<T> writer = DecisionWriter.with(work, runtime);
+        return (gid, start, branches, value) -> transactions.run(gid, start, branches, value, writer);
+    }
+
+    /** Runs transactions like {@link CoordinatorEngine#run}, together with local work. */
+    @FunctionalInterface
+    public interface Runner<T> {
+        /**
+         * Asks the branches for their votes, decides, and returns the outcome.
+         *
+         * @throws InterruptedException if the thread is interrupted before the decision; the transaction is then
+         *     aborted
+         */
+        Outcome<T> run(String gid, TxnStart start, List<TxnBranch> branches, T value) throws InterruptedException;
+    }
+
+    /** Returns how a transaction was decided; empty if it is undecided. Changes nothing. */
+    public Optional<TxnStatus> outcome(String gid) {
+        TxnNames.gid(gid);
+        return runtime.threads().askLog(() -> runtime.log().status(gid));
+    }
+
+    /**
+     * Returns why a transaction was aborted; empty if it was not aborted. Reads the transaction log only if this
+     * coordinator does not remember the cause.
+     */
+    public Optional<AbortCause> abortCause(String gid) {
+        TxnNames.gid(gid);
+        return transactions.recentAborts().find(gid).or(() -> runtime.threads().askLog(() -> loggedAbortCause(gid)));
+    }
+
+    private Optional<AbortCause> loggedAbortCause(String gid) {
+        return runtime.log()
+                .facts(gid)
+                .flatMap(TxnFacts::abortCause)
+                .or(() -> runtime.log()
+                        .status(gid)
+                        .filter(decided -> !decided.state().isCommit())
+                        .map(aborted -> AbortCause.of(AbortCode.OTHER)));
+    }
+
+    /** Returns how a transaction was decided. If it is undecided, aborts it first. */
+    public TxnStatus resolve(String gid) {
+        TxnProposal abort = new TxnProposal(
+                gid,
+                Decision.abort("resolved before it was decided"),
+                runtime.deadline(TxnProposal.MAX_TIMEOUT),
+                runtime.membership().coordinator(),
+                List.of());
+        return runtime.threads().askLog(() -> {
+            runtime.log().decide(abort, TxnFacts.NONE.abortedBy(AbortCode.RESOLVED, ""));
+            return runtime.log().status(gid).orElseThrow();
+        });
+    }
+
+    /** Returns the transactions that are decided and not completed, oldest first, at most {@code limit}. */
+    public List<TxnStatus> unfinished(int limit) {
+        return runtime.threads().askLog(() -> runtime.log().unfinished(limit));
+    }
+
+    /**
+     * Returns the endpoint that answers participants when they ask for outcomes. While the transaction log does not
+     * answer, their questions fail at once. More requests to the log would only delay the renewal of this coordinator's
+     * lease. The participants ask again later.
+     */
+    public InquiryEndpoint inquiries() {
+        InquiryEndpoint log = new InquiryAnswers(
+                runtime.log(), runtime.threads()::onLogThread, runtime.identity(), runtime.replaced());
+        return inquiry -> runtime.membership().isLogAnswering()
+                ? log.ask(inquiry)
+                : CompletableFuture.failedStage(
+                        new LogUnavailableException("The transaction log does not answer; ask again later", null));
+    }
+
+    /** Returns the methods for operators, who can list, retry and end transactions. */
+    public TxnAdmin admin() {
+        return new CoordinatorAdmin(runtime, transactions.phases(), transactions.recovery());
+    }
+
+    /**
+     * Aborts the transactions whose branches are still voting, waits for that for at most 10 s, and stops. Decided
+     * transactions that are not completed stay in the transaction log. Idempotent.
+     */
+    @Override
+    public void close() {
+        if (transactions.close()) {
+            runtime.afterClose().run();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.spi.TxnBranch;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A branch that has not voted yes so far. Immutable.
+ *
+ * @param details everything that is known about the missing vote, for the application's log
+ */
+record MissingVote(TxnBranch branch, Reason reason, String details) {
+
+    /** Why the vote is missing, in words that the caller of the transaction may show to customers. */
+    enum Reason {
+        NOT_CALLED("could not be called by the deadline"),
+        SILENT("did not answer by the deadline"),
+        FAILED("failed and did not recover by the deadline"),
+        BUSY("was busy until the deadline");
+
+        private final String text;
+
+        Reason(String text) {
+            this.text = text;
+        }
+
+        /** Returns the reason for a call without an answer. */
+        static Reason of(@Nullable Throwable failure) {
+            Throwable cause = failure == null ? null : AnswerText.cause(failure);
+            if (cause instanceof TimeoutException) {
+                return SILENT;
+            }
+            return cause instanceof ParticipantBusyException ? BUSY : FAILED;
+        }
+    }
+
+    /** Proposes to abort a transaction at its deadline, because these votes are missing. */
+    static ProposedDecision abort(List<MissingVote> missing) {
+        boolean busy =
+                missing.stream().allMatch(vote -> vote.reason == Reason.NOT_CALLED || vote.reason == Reason.BUSY);
+        String first = missing.stream()
+                .map(vote -> vote.branch.participant())
+                .findFirst()
+                .orElse("");
+        return ProposedDecision.abort(
+                new AbortCause(busy && !first.isEmpty() ? AbortCode.BUSY : AbortCode.TIMED_OUT, first, ""),
+                missing.stream().map(MissingVote::forCaller).distinct().collect(Collectors.joining("; ")));
+    }
+
+    private String forCaller() {
+        return "participant '" + branch.participant() + "' " + reason.text;
+    }
+
+    /** Describes the missing vote in one line, for the application's log. */
+    @Override
+    public String toString() {
+        return "branch " + branch.id() + " (" + branch.participant() + "): " + details;
+    }
+}

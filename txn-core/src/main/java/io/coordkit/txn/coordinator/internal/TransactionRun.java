@@ -1,0 +1,186 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.internal.logging.LogContext;
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.LocalWork;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.TryFailedException;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.OpenRun;
+import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnProposal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a transaction, from its first try to its outcome. A failure only leads to a proposal. No branch is
+ * cancelled before the log has answered, because an earlier run may have committed the same gid. Not thread-safe.
+ */
+final class TransactionRun implements OpenRun {
+    private final TransactionRunner runner;
+    private final CoordinatorRuntime runtime;
+    private final TxnStart began;
+    private final LogContext context;
+    private final FirstPhase phase;
+
+    /** The branches that {@link #call} has tried, with or without success, by their ids. */
+    private final Map<String, TxnBranch> called = new HashMap<>();
+
+    /** The body can make its calls on other threads. An interrupt of those is not passed on to the caller. */
+    private @Nullable Thread interruptedThread;
+
+    TransactionRun(String gid, TxnStart began, TransactionRunner runner, CoordinatorRuntime runtime) {
+        this.runner = runner;
+        this.runtime = runtime;
+        this.began = began;
+        this.context = LogContext.here(gid);
+        long end = began.nanos() + began.terms().timeout().toNanos();
+        this.phase = new FirstPhase(
+                context, runtime.origin(1, began.deadline()), end, began.terms().rounds(), runtime);
+    }
+
+    FirstPhase phase() {
+        return phase;
+    }
+
+    @Override
+    public Optional<Payload> call(List<TxnBranch> branches, boolean withResult, Predicate<Payload> isSameRequest) {
+        abortIfTooLarge(branches);
+        phase.ended().ifPresent(this::fail);
+        TxnBranch branch = branches.get(branches.size() - 1);
+        BranchEndpoint participant =
+                Objects.requireNonNull(runtime.participants().get(branch.participant()));
+        ResultEndpoint results = new ResultEndpoint(participant);
+        BranchEndpoint endpoint = withResult ? results : participant;
+        try {
+            Optional<BranchReply.Refused> refusal = tryNow(branch, endpoint);
+            Optional<TxnBranch> earlier = refusal.filter(no -> no.code() == BranchReply.Code.PAYLOAD_MISMATCH)
+                    .flatMap(no -> committedWithOtherBytes(branch))
+                    .filter(committed -> isSameRequest.test(committed.payload()));
+            if (earlier.isPresent()) {
+                refusal = tryNow(earlier.get(), endpoint); // has no effect, and returns the stored result
+            }
+            refusal.ifPresent(no -> context.run(() -> phase.refused(branch, Operation.TRY, no)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            fail(interrupt());
+        }
+        phase.ended().ifPresent(this::fail);
+        return results.result();
+    }
+
+    private Optional<BranchReply.Refused> tryNow(TxnBranch branch, BranchEndpoint endpoint)
+            throws InterruptedException {
+        called.put(branch.id(), branch);
+        return phase.tryNow(branch, endpoint);
+    }
+
+    /** A request gets other bytes when its class gains a property, even if the property has no value. */
+    private Optional<TxnBranch> committedWithOtherBytes(TxnBranch branch) {
+        BranchIdentity tried = BranchIdentity.of(context.gid(), branch);
+        try {
+            return runtime.threads()
+                    .askLog(() -> runtime.log().find(context.gid()))
+                    .filter(entry -> entry.state().isCommit())
+                    .filter(entry -> tried.compareWithDecided(entry) == BranchIdentity.Difference.REQUEST)
+                    .flatMap(tried::findIn);
+        } catch (TxnException e) {
+            return Optional.empty(); // the refusal stands, and the decision reports a log that stays unavailable
+        }
+    }
+
+    private void fail(ProposedDecision abort) {
+        throw new TryFailedException(context.gid(), abort.decision().reason(), null);
+    }
+
+    private void abortIfTooLarge(List<TxnBranch> branches) {
+        runtime.log().tooLarge(branches).ifPresent(why -> abort(AbortCause.of(AbortCode.TOO_LARGE), why));
+    }
+
+    /** Proposes an abort, unless the first phase has just ended. */
+    private ProposedDecision interrupt() {
+        interruptedThread = Thread.currentThread();
+        return phase.abort(AbortCause.of(AbortCode.INTERRUPTED), "interrupted while the branches were tried");
+    }
+
+    @Override
+    public void abort(AbortCause cause, String reason) {
+        phase.abort(cause, reason);
+    }
+
+    @Override
+    public <T> Outcome<T> end(List<TxnBranch> branches, T value, @Nullable LocalWork<T> work)
+            throws InterruptedException {
+        try {
+            abortIfTooLarge(branches);
+            boolean mayCommit = phase.ended().isEmpty();
+            List<TxnBranch> tried = branches.stream()
+                    .filter(branch -> mayCommit || isCalled(branch))
+                    .map(branch -> called.getOrDefault(branch.id(), branch))
+                    .toList();
+            return decide(
+                    tried, value, work == null ? DecisionWriter.inLog(runtime) : DecisionWriter.with(work, runtime));
+        } finally {
+            runner.leave(this);
+        }
+    }
+
+    private boolean isCalled(TxnBranch branch) {
+        return called.containsKey(branch.id());
+    }
+
+    private boolean wasInterrupted() {
+        return Thread.currentThread().equals(interruptedThread);
+    }
+
+    /** Asks the branches that have not voted yet, and writes the decision. */
+    <T> Outcome<T> decide(List<TxnBranch> branches, T value, DecisionWriter<T> writer) throws InterruptedException {
+        phase.start(branches.stream().filter(branch -> !isCalled(branch)).toList());
+        if (wasInterrupted()) {
+            var unusedFlag = Thread.interrupted(); // it is reported at the end
+        }
+        ProposedDecision proposed;
+        try {
+            proposed = phase.verdict();
+        } catch (InterruptedException e) {
+            proposed = interrupt();
+        }
+        boolean interrupted = wasInterrupted();
+        List<TxnBranch> open = branches.stream()
+                .filter(branch -> !phase.readOnly().contains(branch))
+                .toList();
+        Outcome<T> outcome = runner.decide(
+                new TxnProposal(
+                        context.gid(),
+                        proposed.decision(),
+                        began.deadline(),
+                        runtime.membership().coordinator(),
+                        open),
+                open.stream().filter(this::isCalled).toList(),
+                proposed.facts().tracedBy(context.traceparent()),
+                value,
+                writer,
+                began.nanos(),
+                began.terms().timeout(),
+                interrupted ? Duration.ZERO : began.terms().patience());
+        if (interrupted && outcome instanceof Outcome.Aborted) {
+            throw new InterruptedException("Transaction '" + context.gid() + "' was interrupted and is aborted");
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return outcome;
+    }
+}

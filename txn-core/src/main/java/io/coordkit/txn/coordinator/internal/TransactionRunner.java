@@ -1,0 +1,267 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
+import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnFacts;
+import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs transactions: asks the branches for their votes, decides, and starts the second phase. Thread-safe. */
+final class TransactionRunner {
+    private static final Logger log = LoggerFactory.getLogger(TransactionRunner.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private final CoordinatorRuntime runtime;
+    private final SecondPhases phases;
+    private final TransactionRecovery recovery;
+    private final UnknownOutcomes unknown;
+    private final RunningCalls calls = new RunningCalls();
+    private final RecentAborts recentAborts;
+
+    TransactionRunner(CoordinatorRuntime runtime) {
+        this.runtime = runtime;
+        this.phases = new SecondPhases(runtime);
+        this.recovery = new TransactionRecovery(runtime, phases);
+        this.unknown = new UnknownOutcomes(runtime);
+        this.recentAborts = new RecentAborts(runtime::nanoTime);
+    }
+
+    /**
+     * Takes over unfinished transactions of coordinators that have no lease any more. Does so before this method
+     * returns, and again after each renewal of this coordinator's lease. If the first attempt fails, this method throws
+     * the failure.
+     */
+    void recover() {
+        recovery.claim(true, runtime.threads()::askLog);
+        runtime.membership().onRenewal(() -> {
+            recovery.claim(false, Supplier::get);
+            recovery.purge();
+            recovery.stopEndedByHand();
+        });
+        runtime.membership().onLogIsBack(unknown::logIsBack);
+        runtime.threads().onLogThread(recovery::warnOfAttention);
+    }
+
+    SecondPhases phases() {
+        return phases;
+    }
+
+    TransactionRecovery recovery() {
+        return recovery;
+    }
+
+    RecentAborts recentAborts() {
+        return recentAborts;
+    }
+
+    /**
+     * Checks that new transactions are accepted.
+     *
+     * @throws IllegalStateException if another coordinator was started later under the same name
+     * @throws io.coordkit.txn.LogUnavailableException if the transaction log has not answered for the length of the
+     *     lease
+     */
+    void requireReady() {
+        requireNotReplaced();
+        runtime.membership().requireLease();
+        unknown.requireResolved();
+    }
+
+    private void requireNotReplaced() {
+        if (runtime.membership().isReplaced()) {
+            throw new IllegalStateException(
+                    "Coordinator '" + runtime.membership().coordinator()
+                            + "' was started again elsewhere under the same name, and takes no more transactions here");
+        }
+    }
+
+    TxnStart start(TxnTerms terms) {
+        requireReady();
+        return new TxnStart(terms, runtime.nanoTime(), runtime.deadline(terms.timeout()));
+    }
+
+    <T> Outcome<T> run(String gid, TxnStart began, List<TxnBranch> branches, T value, DecisionWriter<T> writer)
+            throws InterruptedException {
+        requireNotReplaced();
+        runtime.log().tooLarge(branches).ifPresent(why -> {
+            throw new IllegalArgumentException("Transaction '" + gid + "' is too large, and was not begun: " + why);
+        });
+        TransactionRun run = open(gid, began, branches.size());
+        try {
+            return run.decide(branches, value, writer);
+        } finally {
+            leave(run);
+        }
+    }
+
+    /**
+     * Begins a run. {@link #close} aborts it, and waits until {@link #leave} is called for it.
+     *
+     * @param branches the number of branches so far
+     */
+    TransactionRun open(String gid, TxnStart began, int branches) {
+        TransactionRun run = new TransactionRun(gid, began, this, runtime);
+        recovery.began();
+        calls.enter(run.phase());
+        runtime.observer().on(new CoordEvent.TxnBegan(gid, branches));
+        return run;
+    }
+
+    void leave(TransactionRun run) {
+        calls.leave(run.phase());
+    }
+
+    /**
+     * Writes the proposed decision, and starts the second phase for the decision that the log returns.
+     *
+     * @param called the branches from whose results the value may be made
+     */
+    <T> Outcome<T> decide(
+            TxnProposal proposal,
+            List<TxnBranch> called,
+            TxnFacts facts,
+            T value,
+            DecisionWriter<T> writer,
+            long start,
+            Duration timeout,
+            Duration patience) {
+        String gid = proposal.gid();
+        Duration left = timeout.minus(runtime.since(start));
+        TxnRecord entry;
+        try {
+            entry = writer.decide(proposal, facts, value, left.isNegative() ? Duration.ZERO : left);
+        } catch (WorkFailedException e) {
+            log.warn("Transaction {} is aborted, because its local work failed: {}", gid, String.valueOf(e.getCause()));
+            TxnProposal abort = proposal.aborting(FailedWork.reason(e));
+            Outcome<T> outcome = decide(
+                    abort,
+                    called,
+                    facts.abortedBy(AbortCode.LOCAL_WORK_FAILED, ""),
+                    value,
+                    writer,
+                    start,
+                    timeout,
+                    patience);
+            if (outcome instanceof Outcome.Committed) {
+                return outcome;
+            }
+            throw FailedWork.thrown(e);
+        } catch (RuntimeException e) {
+            // The decision may still have been written. Only the log knows.
+            log.warn(
+                    "Transaction {}: it is unknown whether the log has stored the decision '{}'. The log is asked"
+                            + " until it answers",
+                    gid,
+                    proposal.decision(),
+                    e);
+            unknown.resolve(proposal.aborting("the transaction log did not answer in time"), resolved -> {
+                var unusedEnd = phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime());
+            });
+            return new Outcome.Unknown<>(gid, e);
+        }
+        if (isWritten(proposal, entry)) {
+            facts.abortCause().ifPresent(cause -> recentAborts.add(gid, cause));
+        }
+        CompletableFuture<Boolean> end = phases.start(entry, facts.traceparent(), proposal, start);
+        awaitEnd(gid, end, patience);
+        if (!entry.state().isCommit()) {
+            return new Outcome.Aborted<>(gid, entry.reason());
+        }
+        if (!isWritten(proposal, entry) || !entry.branches().equals(proposal.branches())) {
+            try {
+                RepeatedGids.requireSameWork(runtime, entry, RepeatedGids.participants(proposal.branches()));
+            } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
+                return new Outcome.Unknown<>(gid, e);
+            }
+        }
+        return called.isEmpty() || hasAll(entry, called)
+                ? new Outcome.Committed<>(gid, value)
+                : new Outcome.Unknown<>(
+                        gid,
+                        new TxnException(
+                                "An earlier run has committed transaction '" + gid + "' without a branch that this run"
+                                        + " has called. Its calls had other participants, other requests or another"
+                                        + " order. Only that run takes effect, so this one has no value. Use a new"
+                                        + " gid only for different work",
+                                null));
+    }
+
+    private static boolean hasAll(TxnRecord entry, List<TxnBranch> branches) {
+        return branches.stream()
+                .filter(branch -> !entry.branches().contains(branch)) // the usual case needs no hash
+                .allMatch(branch -> BranchIdentity.of(entry.gid(), branch).compareWithDecided(entry)
+                        == BranchIdentity.Difference.NONE);
+    }
+
+    /** Whether this proposal wrote the entry in the log, and not an earlier run of the same transaction. */
+    private static boolean isWritten(TxnProposal proposal, TxnRecord entry) {
+        return entry.decision().equals(proposal.decision())
+                && entry.coordinator().equals(proposal.coordinator())
+                && entry.deadline().equals(proposal.deadline());
+    }
+
+    /**
+     * Waits until every branch has acknowledged the decision. An interrupt only ends the wait, and the thread stays
+     * interrupted.
+     */
+    private void awaitEnd(String gid, CompletableFuture<Boolean> end, Duration patience) {
+        if (patience.isZero()) {
+            return;
+        }
+        long until = runtime.nanoTime() + patience.toNanos();
+        try {
+            boolean finished = end.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            // Another coordinator carries out the decision, so only the log knows the progress.
+            while (!finished && runtime.nanoTime() < until) {
+                Thread.sleep(POLL.toMillis());
+                finished = runtime.threads()
+                        .askLog(() -> runtime.log().status(gid))
+                        .filter(status -> status.state().isFinished())
+                        .isPresent();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException e) {
+            log.info("Transaction {}: decided, but not every branch has acknowledged within {}", gid, patience);
+        } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
+            log.warn(
+                    "Transaction {}: decided; whether every branch has acknowledged is unknown: {}",
+                    gid,
+                    e.getMessage());
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the end of a second phase never fails", e);
+        }
+    }
+
+    /**
+     * Aborts the transactions whose branches are still voting, and waits until the aborts are written, for at most 10
+     * s. Then stops, and leaves unfinished transactions to other coordinators.
+     *
+     * @return false if this was closed before
+     */
+    boolean close() {
+        if (!calls.close("the coordinator was closed", CLOSE_TIMEOUT)) {
+            return false;
+        }
+        runtime.membership().stop();
+        phases.flush();
+        runtime.threads().onLogThread(runtime.membership()::close);
+        runtime.threads().close(CLOSE_TIMEOUT);
+        return true;
+    }
+}

@@ -1,0 +1,62 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.txn.spi.Operation;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The caller's options for one transaction. Immutable.
+ *
+ * @param timeout how long the transaction may stay undecided
+ * @param patience the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
+ * @param rounds the operations that all branches are asked to do before the decision, one after the other
+ */
+public record TxnTerms(Duration timeout, Duration patience, List<Operation> rounds) {
+    /** A timeout of 10 s, no wait after the decision, and one round of calls. */
+    public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));
+
+    private static final Duration MIN = Duration.ofMillis(1);
+    private static final Duration MAX = Duration.ofHours(1);
+
+    public TxnTerms {
+        rounds = List.copyOf(rounds);
+    }
+
+    /**
+     * The same options for a three-phase commit, which has two rounds. In the second round, all branches are told that
+     * all have voted yes.
+     */
+    public TxnTerms threePhase() {
+        return new TxnTerms(timeout, patience, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT));
+    }
+
+    /** Whether this is a three-phase commit, in which the branches learn the result of the vote before the decision. */
+    public boolean isThreePhase() {
+        return rounds.size() > 1;
+    }
+
+    /**
+     * The same options with another timeout.
+     *
+     * @param newTimeout 1 ms to 1 hour
+     */
+    public TxnTerms withTimeout(Duration newTimeout) {
+        return new TxnTerms(checked("timeout", newTimeout), patience, rounds);
+    }
+
+    /**
+     * The same options with another wait after the decision.
+     *
+     * @param newPatience 1 ms to 1 hour
+     */
+    public TxnTerms withPatience(Duration newPatience) {
+        return new TxnTerms(timeout, checked("patience", newPatience), rounds);
+    }
+
+    private static Duration checked(String field, Duration value) {
+        if (value.compareTo(MIN) < 0 || value.compareTo(MAX) > 0) {
+            throw new IllegalArgumentException(field + " must be between " + MIN + " and " + MAX + ", was " + value);
+        }
+        return value;
+    }
+}
