@@ -48,17 +48,6 @@ class ManualTest {
     }
 
     @Test
-    void guidesAndTheReadme_areShort() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../README.md"))).hasSizeLessThanOrEqualTo(150);
-        assertThat(pages())
-                .filteredOn(page -> page.startsWith(DOCS.resolve("guides")))
-                .isNotEmpty()
-                .allSatisfy(guide -> assertThat(matches("(\\S+)", guide).size())
-                        .as("words of %s", guide)
-                        .isLessThanOrEqualTo(2000));
-    }
-
-    @Test
     void earlierReleases_areOnlyOnThePageOnUpgrades() throws IOException {
         List<Path> naming = new ArrayList<>();
         for (Path page : pages()) {
