@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 
-/** The Java of docs/guides/transactions.md, and that for gRPC in docs/guides/other-services.md. */
+/** The Java of docs/guides/transactions.md, and that for gRPC in docs/reference/own-server.md. */
 final class TransactionsExample {
     private TransactionsExample() {}
 
