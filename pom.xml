@@ -88,6 +88,7 @@
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.1.8</jackson3.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <japicmp.version>0.26.2</japicmp.version>
     <javalin.version>7.3.0</javalin.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -107,6 +108,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit.version>1.2.3</pitest-junit.version>
     <postgresql.version>42.7.15</postgresql.version>
     <progressbar.version>0.10.2</progressbar.version>
     <!-- The same as in coord-bom. -->
@@ -133,6 +136,8 @@
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:C1MaxInlineSize=12 -XX:+UseSerialGC -Xmn48m -XX:-UsePerfData</test.jvm>
     <!-- The option for large pages of memory. scripts/run-tests sets it on machines that have them. -->
     <test.pages />
+    <!-- The option for JaCoCo's agent. scripts/coverage sets it. -->
+    <test.agent />
     <!-- For the files of tests and the data of their servers. -->
     <test.directory>${java.io.tmpdir}</test.directory>
     <!-- The number of JVMs for a module with long tests. It is 1 if all modules are tested, and 4 if only one is. -->
@@ -519,7 +524,7 @@
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm} ${test.pages}</argLine>
+            <argLine>${test.jvm} ${test.pages} ${test.agent}</argLine>
             <systemPropertyVariables>
               <coordkit.pages>${test.pages}</coordkit.pages>
               <coordkit.version>${project.version}</coordkit.version>
@@ -663,7 +668,7 @@
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excludedGroups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>-Xmx1g ${test.jvm} ${test.pages} ${test.locale} -Duser.timezone=Asia/Karachi "-Djava.io.tmpdir=${test.directory}"</argLine>
+          <argLine>-Xmx1g ${test.jvm} ${test.pages} ${test.agent} ${test.locale} -Duser.timezone=Asia/Karachi "-Djava.io.tmpdir=${test.directory}"</argLine>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -725,6 +730,54 @@
       <properties>
         <coordkit.servers.skip-missing>false</coordkit.servers.skip-missing>
       </properties>
+    </profile>
+    <!-- The tools of scripts/coverage. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.jacoco</groupId>
+                  <artifactId>org.jacoco.agent</artifactId>
+                  <version>${jacoco.version}</version>
+                  <classifier>runtime</classifier>
+                  <destFileName>agent.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jacoco</groupId>
+                  <artifactId>org.jacoco.cli</artifactId>
+                  <version>${jacoco.version}</version>
+                  <classifier>nodeps</classifier>
+                  <destFileName>cli.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The tools of scripts/mutations. -->
+    <profile>
+      <id>mutations</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-command-line</artifactId>
+          <version>${pitest.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-junit5-plugin</artifactId>
+          <version>${pitest-junit.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- For scripts/release. Maven Central asks for sources and Javadoc even of a module that has no public class. -->
     <profile>
