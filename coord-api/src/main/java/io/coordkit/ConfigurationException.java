@@ -4,12 +4,12 @@ package io.coordkit;
 public final class ConfigurationException extends CoordException {
     private static final long serialVersionUID = 1L;
 
-    /** The message names the setting and its value. */
+    /** Creates the exception. The message should name the setting and its value. */
     public ConfigurationException(String message) {
         super(Kind.NOT_CONFIGURED, message, null);
     }
 
-    /** The message names the setting and its value. */
+    /** Creates the exception. The message should name the setting and its value. */
     public ConfigurationException(String message, Throwable cause) {
         super(Kind.NOT_CONFIGURED, message, cause);
     }

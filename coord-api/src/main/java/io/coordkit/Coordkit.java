@@ -23,14 +23,17 @@ import java.util.Objects;
 import javax.sql.DataSource;
 
 /**
- * The entry point to the locks, ids, transactions, sagas and messages of one application. The usual way in is {@link #on},
- * with the application's database. {@link #open} takes settings alone, and {@link #builder} takes existing objects.
+ * The entry point to the locks, ids, transactions, sagas and messages of one application. An instance is called a kit,
+ * and each of these features is a part of the kit. Most applications create the kit with {@link #on}, on their own
+ * database. {@link #open} creates it from settings alone, and {@link #builder} from objects that you have already
+ * opened.
  *
  * <p>{@link #close} closes everything that the kit has opened. It never closes a data source, a client or an object that
  * was passed to the builder.
  *
- * <p>A kit from {@link #on} has every part, and opens an undeclared one when you first ask for it. That call can throw
- * what {@link CoordkitSetup#open} throws. The next call then tries again. Thread-safe.
+ * <p>A kit from {@link #on} offers all parts, even those that you have not configured. Such a part opens at its first
+ * use. For example, the first call of {@link #locks} opens the lock client. That call can throw the same exceptions as
+ * {@link CoordkitSetup#open}. After such a failure, the next call tries again. Thread-safe.
  */
 public final class Coordkit implements AutoCloseable, OpenParts {
     private final Assembly parts;
@@ -40,7 +43,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Begins to describe a service that keeps locks, ids, transactions, sagas and messages in its own database.
+     * Starts the configuration of a kit that keeps its locks, ids, transactions, sagas and messages in the
+     * application's own database. Finish it with {@link CoordkitSetup#open}.
      *
      * @param database a pool for PostgreSQL, MySQL, MariaDB or H2. The caller closes it, after the kit
      */
@@ -159,8 +163,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Returns the sagas. Declare your definitions by {@link CoordkitSetup#saga}, or pass them to {@link Sagas#register}
-     * when the application starts.
+     * Returns the object that starts and finds sagas. Declare your definitions by {@link CoordkitSetup#saga}, or pass
+     * them to {@link Sagas#register} when the application starts.
      *
      * @throws IllegalStateException if no sagas were configured
      */
@@ -182,10 +186,13 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Waits until all confirms, cancels, sagas and messages are done, also those that they start. This is for tests and
-     * short programs: it reads the tables again and again, and a busy service is never idle. For the parts that this
-     * kit has opened, it also waits for the work of other processes. It does not look into other services' databases.
-     * A saga that waits for a signal or for a later time counts as idle.
+     * Waits until all background work is done: confirms, cancels, sagas and messages. For example, a test places an
+     * order, calls this method, and then checks that the mail was sent. The method also waits for follow-up work, such
+     * as a message that a saga sends. A saga that waits for a signal or for a later time counts as idle.
+     *
+     * <p>The method polls the tables of the parts that this kit has opened. So it also waits for other processes that
+     * use these tables, but not for work in the databases of other services. Use it only in tests and short programs,
+     * because a busy service is never idle.
      *
      * @throws io.coordkit.txn.TxnException if work is still open after the limit. The message lists that work, with the
      *     last errors
@@ -207,8 +214,9 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Closes everything that the kit has opened. Before that, running deliveries, steps and served calls get 5 s to end,
-     * and can still use every part. The next start or another process continues unfinished work. Idempotent.
+     * Closes everything that the kit has opened. Deliveries, steps and calls from other services may still be running.
+     * They first get 5 s to end, and can use the whole kit during that time. The next start or another process
+     * continues unfinished work. Idempotent.
      */
     @Override
     public void close() {
@@ -260,13 +268,13 @@ public final class Coordkit implements AutoCloseable, OpenParts {
             return this;
         }
 
-        /** Sets the sagas. */
+        /** Sets the object that {@link Coordkit#sagas} returns. */
         public Builder sagas(Sagas running) {
             given.put(PartKey.SAGAS, running);
             return this;
         }
 
-        /** Sets the outbox, which also has the inboxes. */
+        /** Sets the outbox. {@link Coordkit#inbox} gets its inboxes from this outbox too. */
         public Builder outbox(Outbox messages) {
             given.put(PartKey.OUTBOX, messages);
             return this;

@@ -20,12 +20,17 @@ import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a service, and opens its {@link Coordkit}. Begin with {@link Coordkit#on}.
+ * Configures a service, and opens its {@link Coordkit}, called the kit. Get an instance from {@link Coordkit#on}.
  *
- * <p>Locks, ids, the transaction log, guards, sagas, the outbox and inboxes all use the application's database, unless a
- * {@linkplain #set setting} names another store. A part for which you declare or set something opens at the start, and
- * continues its unfinished work. Any other part opens when you first ask the kit for it. Until then, it costs no table or
- * thread. The kit keeps up to two spare connections of the pool, so callers may hold all others at that moment.
+ * <p>Locks, ids, the transaction log, guards, sagas, the outbox and inboxes all use the application's database, unless
+ * a {@linkplain #set setting} names another store.
+ *
+ * <p>Each of these parts opens only if it is needed. If you declare a saga, for example, the sagas open in
+ * {@link #open} and continue their unfinished work. The same holds for any part that has a declaration or a setting.
+ * The other parts open at their first use, and create no table or thread before.
+ *
+ * <p>The application's threads may hold all free connections of the pool when a part opens. So the kit keeps up to two
+ * spare connections for itself.
  *
  * <p>A method throws a {@link ConfigurationException} if a name is declared twice. Not thread-safe, except for {@link
  * #kit}.
@@ -39,10 +44,15 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Names the service. Participants in other processes {@linkplain #asks ask} for outcomes by this name. Use the same
-     * name in all processes of the service. The service's transaction logs store the name, and then refuse services with
-     * another one. So do its destinations and sagas while it runs. The setting {@code coordkit.name} does the same. The
-     * default is {@code default}, which is not stored.
+     * Sets the name of this service, such as {@code shop}. Use the same name in all processes of the service. Remote
+     * participants use the name to {@linkplain #asks ask} this service for the outcome of a transaction. The setting
+     * {@code coordkit.name} does the same as this method.
+     *
+     * <p>The name also keeps services apart that use the same tables. A transaction log stores the name for good, and
+     * refuses a service with another name. While this service runs, it also claims its destinations and sagas, so that
+     * another service does not take their work. See {@code docs/production/service-names.md}.
+     *
+     * <p>Without a name, the service is called {@code default}. That name is not stored, and claims nothing.
      *
      * @param name 1 to 64 printable ASCII characters without spaces
      */
@@ -51,16 +61,19 @@ public final class CoordkitSetup {
         return this;
     }
 
-    /** Adds a participant in this process, for this service's own transactions or sagas. It gets a guard. */
+    /**
+     * Adds a participant in this process, for this service's own transactions or sagas. Coordkit records its calls in a
+     * guard table, so that a repeated call does not take effect twice.
+     */
     public <Q, R> CoordkitSetup participant(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         unopened().addOwn(type, steps);
         return this;
     }
 
     /**
-     * Adds a participant in another process. If a {@linkplain #saga saga} has a remote step for it, it takes part in
-     * sagas. Otherwise it takes part in TCC transactions and two-phase commits. Then also call
-     * {@link #listen}, so that it can ask for outcomes.
+     * Adds a participant that runs in another process. If a remote step of a declared {@linkplain #saga saga} names the
+     * participant, it is used for sagas. Otherwise it is used for TCC transactions and two-phase commits. In the second
+     * case, also call {@link #listen}, so that the participant can ask this service for outcomes.
      *
      * @param url such as {@code http://stock:8080} or {@code grpc://stock:7002}
      * @param access has the secret that the other service requires
@@ -74,7 +87,7 @@ public final class CoordkitSetup {
      * Adds a database for {@linkplain Coordkit#twoPhase two-phase commits}, which use it by this name. The settings below
      * {@code coordkit.two-phase.databases.NAME} change its limits.
      *
-     * @param source the driver's own, without a pool
+     * @param source the XA data source of the JDBC driver itself, without a pool around it
      */
     public CoordkitSetup xaDatabase(String name, XADataSource source) {
         unopened().addXaDatabase(name, source);
@@ -88,22 +101,27 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Delivers this service's messages for that name to code in this process. A message is deleted when the code
-     * returns, so use {@link #asyncDestination} for a client that returns a future.
+     * Registers code in this process that receives the outbox's messages for a destination, such as {@code mail}. The
+     * outbox deletes a message as soon as the code returns. If the code only starts the delivery and returns a future,
+     * use {@link #asyncDestination} instead. Otherwise a message is lost when its future fails.
      */
     public CoordkitSetup destination(String name, Destination destination) {
         unopened().addDestination(name, destination);
         return this;
     }
 
-    /** Delivers these messages through a client that returns a future. A message stays until its future has succeeded. */
+    /**
+     * Registers a destination whose code returns a future, such as the client of a broker. The outbox keeps each
+     * message until its future has succeeded.
+     */
     public CoordkitSetup asyncDestination(String name, AsyncDestination destination) {
         return destination(name, destination);
     }
 
     /**
-     * Delivers this service's messages for that name to another service, which {@linkplain #serve(String, Destination)
-     * serves} the name. The URL and the access are as for a participant.
+     * Sends the outbox's messages for a destination to another service. That service must
+     * {@linkplain #serve(String, Destination) serve} a destination of the same name. For the URL and the access, see
+     * {@link #participant(ParticipantType, String, ServiceAccess)}.
      */
     public CoordkitSetup destination(String name, String url, ServiceAccess access) {
         unopened().addRemoteDestination(name, new ServiceDescription.Remote(url, access.shared));
@@ -111,8 +129,9 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Offers a participant to other services. It gets a guard. Also call {@link #listen}. For TCC transactions, also call
-     * {@link #asks} or {@link #asksNobody}.
+     * Offers a participant to other services. Coordkit records its calls in a guard table, so that a repeated call does
+     * not take effect twice. Also call {@link #listen}. For TCC transactions, also call {@link #asks} or
+     * {@link #asksNobody}.
      */
     public <Q, R> CoordkitSetup serve(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         unopened().addServed(type, steps);
@@ -120,26 +139,33 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Takes the messages that other services send to that name. Also call {@link #listen}. A message can arrive several
-     * times, so use an {@linkplain Coordkit#inbox inbox}.
+     * Receives the messages that other services send to the destination with this name. Also call {@link #listen}. A
+     * message can arrive several times, so use an {@linkplain Coordkit#inbox inbox}.
      */
     public CoordkitSetup serve(String name, Destination destination) {
         unopened().addServed(name, destination);
         return this;
     }
 
-    /** As {@link #serve(String, Destination)}, for code that returns a future. The sender gets its outcome. */
+    /**
+     * As {@link #serve(String, Destination)}, for code that returns a future. The sending service gets its
+     * acknowledgement when the future succeeds. If the future fails, that service repeats the message.
+     */
     public CoordkitSetup serveAsync(String name, AsyncDestination destination) {
         return serve(name, destination);
     }
 
     /**
-     * Tells the served participants where to ask for an outcome if neither confirm nor cancel arrives. Call this once for
-     * each calling service. The participants refuse the transactions of other services.
+     * Sets where the participants from {@code serve} ask for the outcome of a transaction. For example, a shop reserves
+     * stock here and then crashes, so neither a confirm nor a cancel arrives. The stock participant then asks the shop
+     * whether the order was committed.
+     *
+     * <p>Call this method once for each calling service. The participants refuse the transactions of all services that
+     * you have not named here.
      *
      * @param name the {@link #name} of the calling service
      * @param url where that service {@linkplain #listen listens}
-     * @param access has the secret that it requires
+     * @param access contains the secret that the calling service requires
      */
     public CoordkitSetup asks(String name, String url, ServiceAccess access) {
         unopened().addAsked(TxnNames.home(name), new ServiceDescription.Remote(url, access.shared));
@@ -147,8 +173,11 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Lets the served participants run without {@link #asks}. If a calling service dies before its decision, the
-     * reservation then stays until an operator ends it, or until the participant starts with {@link #asks}.
+     * Declares that the participants from {@code serve} never ask for outcomes. Call this method instead of
+     * {@link #asks}.
+     *
+     * <p>This has a risk. If a calling service dies after a try and before its decision, no cancel arrives. The
+     * reservation stays until an operator ends it, or until you restart the participant with {@link #asks}.
      */
     public CoordkitSetup asksNobody() {
         unopened().asksNobody = true;
@@ -156,10 +185,12 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Starts a server without encryption. It offers what you {@link #serve}, and answers the questions of remote
-     * participants. It keeps the JVM alive until the kit is closed.
+     * Starts a server without encryption. Through it, other services call the participants and destinations that you
+     * {@link #serve}. Remote participants also use it to ask for the outcomes of this service's transactions. It keeps
+     * the JVM alive until the kit is closed.
      *
-     * @param address with the port 0, the operating system chooses one; see {@link Coordkit#port}
+     * @param address where to listen. With the port 0, the operating system chooses a free port; see
+     *     {@link Coordkit#port}
      * @param access an {@code HttpAccess} for HTTP, or an {@code Access} for gRPC
      */
     public CoordkitSetup listen(InetSocketAddress address, ServiceAccess access) {
@@ -172,7 +203,8 @@ public final class CoordkitSetup {
      *
      * @param certificate a PEM file with the server's certificate, followed by those of intermediate authorities
      * @param key a PEM file with its private key, in PKCS#8 without a password
-     * @param clientCa a PEM file with the authorities of clients, which must then have a certificate; null for none
+     * @param clientCa a PEM file with the certificate authorities for clients. Each client must then send a certificate
+     *     from one of them. Null if clients need no certificate
      */
     public CoordkitSetup listen(
             InetSocketAddress address, ServiceAccess access, Path certificate, Path key, @Nullable Path clientCa) {
@@ -196,14 +228,18 @@ public final class CoordkitSetup {
         return settings(CoordkitConfig.fromMap(Map.of(key, value)));
     }
 
-    /** As {@link #set}, for many settings, such as those of a file. It also takes their client objects. */
+    /**
+     * As {@link #set}, for many settings, such as those of a file. The client objects from
+     * {@link CoordkitConfig#withClients} are added too.
+     */
     public CoordkitSetup settings(CoordkitConfig config) {
         config.addTo(unopened());
         return this;
     }
 
     /**
-     * Runs each step and delivery of this service inside the hook, which can set its tenant or user.
+     * Sets a hook that runs around each step and each delivery of this service, for example to set the current tenant
+     * or user.
      *
      * @throws ConfigurationException if the service has a hook already
      */
@@ -242,8 +278,10 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Returns the kit to steps and destinations that need it, for example to send a message. Unfinished work continues
-     * before {@link #open} returns, so a field with the result of {@code open} would be set too late.
+     * Returns the kit, for use inside steps and destinations. For example, a step needs the kit to send a message.
+     *
+     * <p>After a restart, unfinished steps can run before {@link #open} has returned. A field to which you assign the
+     * result of {@code open} is still null then. So let such code call this method instead.
      *
      * @throws IllegalStateException if {@link #open} has not been called
      */

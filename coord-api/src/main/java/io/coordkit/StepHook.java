@@ -1,9 +1,10 @@
 package io.coordkit;
 
 /**
- * Runs around each step and each delivery, to set the tenant, the user or the MDC. Such code may run in another process,
- * hours after its caller has ended. So the hook takes these values from the request. Pass the hook to {@link
- * CoordkitSetup#hook}, or make it a bean.
+ * Runs around each step and each delivery, to set the tenant, the user or the logging context (MDC). A step may run in
+ * another process, hours after its caller has ended, so it cannot see the caller's thread-local values. Put these
+ * values into the request, and let the hook set them from there. Pass the hook to {@link CoordkitSetup#hook}, or make
+ * it a Spring bean.
  *
  * <pre>{@code
  * StepHook tenants = (call, work) -> {
@@ -15,10 +16,12 @@ package io.coordkit;
  * };
  * }</pre>
  *
- * <p>The hook begins before the step's connection is borrowed and its session opens. It ends after the commit. It runs
- * again for each repeat, so it should have no other effects. It may lead a data source to another schema, but not to
- * another database. Coordkit restores the MDC afterwards, and the hook removes all else that it has set. See {@code
- * docs/guides/tenants.md}. Must be thread-safe.
+ * <p>The hook begins before Coordkit borrows the step's connection, and before a Hibernate session opens. It ends after
+ * the commit. So the hook may make your data source choose another schema, but never another database.
+ *
+ * <p>The hook runs again when a step is repeated, so it should have no other effects. Coordkit restores the MDC
+ * afterwards. The hook itself must remove all other values that it has set. See {@code docs/guides/tenants.md}. Must be
+ * thread-safe.
  */
 @FunctionalInterface
 public interface StepHook {
@@ -26,9 +29,11 @@ public interface StepHook {
      * Prepares this thread, runs the work, and cleans up. If the hook does not run the work, the call fails and is
      * repeated. A hook cannot refuse a call, or change its outcome.
      *
-     * @param work run it once, on this thread, before you return; otherwise it throws an {@link IllegalStateException}.
-     *     It does not throw the step's exception, which Coordkit handles after the hook
-     * @throws Exception before the work, this fails the call. After the work, it is only logged
+     * @param work runs the step or the delivery. Call it exactly once, on this thread, before this method returns. Any
+     *     other use throws an {@link IllegalStateException}. If the step fails, {@code work.run()} still returns
+     *     normally, and Coordkit handles the failure after the hook
+     * @throws Exception if the hook fails. If the work has not run yet, the call fails and is repeated. If the work has
+     *     run, the exception is only logged
      */
     void around(Call call, Runnable work) throws Exception;
 
@@ -41,8 +46,8 @@ public interface StepHook {
         String id();
 
         /**
-         * The participant's request, the saga's input, or the {@link io.coordkit.outbox.Message}. The step gets its own
-         * copy.
+         * The participant's request, the saga's input, or the {@link io.coordkit.outbox.Message}. The step gets a
+         * separate copy, so it does not see changes that the hook makes to this object.
          */
         Object input();
     }

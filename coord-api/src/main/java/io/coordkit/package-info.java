@@ -1,4 +1,4 @@
-/** The way in: {@link io.coordkit.Coordkit} opens locks, ids, transactions, sagas and messages. */
+/** The entry point: {@link io.coordkit.Coordkit} opens locks, ids, transactions, sagas and messages. */
 @NullMarked
 package io.coordkit;
 

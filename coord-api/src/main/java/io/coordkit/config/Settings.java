@@ -45,7 +45,10 @@ public final class Settings {
     private final @Nullable PartContext context;
 
     /**
-     * @param prefix the beginning that was removed from all keys; messages put it back. Empty or ending in a dot
+     * @param prefix Creates settings from a map.
+     *
+     * @param prefix the common beginning of the full keys, such as {@code coordkit.locks.}, for error messages. It is
+     *     empty or ends in a dot
      * @param values the settings; their keys lack the prefix. Numbers, booleans and other values from a YAML reader are
      *     converted to text
      */
@@ -89,8 +92,8 @@ public final class Settings {
     }
 
     /**
-     * Returns the client object of the application to which the address of a store refers. Empty if the address is not
-     * {@code app:} with a name.
+     * Returns the application's client object for an address such as {@code app:redis}. Empty for any other kind of
+     * address, such as {@code redis://cache:6379}.
      *
      * @throws ConfigurationException if the application has not passed a client of that name
      */
@@ -109,9 +112,9 @@ public final class Settings {
     }
 
     /**
-     * Returns the settings whose keys begin with {@code name} and a dot. The keys in the returned object lack this
-     * beginning. From then on, only {@link #refuseUnread} of the returned object checks whether these settings are
-     * read.
+     * Returns the settings whose keys begin with {@code name} and a dot. For example, in {@code below("locks")}, the
+     * setting {@code locks.uri} has the key {@code uri}. This object no longer reports these settings as unread, so
+     * call {@link #refuseUnread} on the returned object too.
      */
     public Settings below(String name) {
         Map<String, String> cut = cut(values, name);

@@ -25,7 +25,7 @@ public record TlsSettings(Optional<TrustManagerFactory> trust, Optional<KeyManag
     public static final TlsSettings NONE = new TlsSettings(Optional.empty(), Optional.empty());
 
     /**
-     * Reads the settings, and the files that they name. If these are renewed, new connections use them.
+     * Reads the settings, and the files that they name. If these files are replaced later, new connections use them.
      *
      * @throws ConfigurationException if a file cannot be used; the message names the file
      */

@@ -26,7 +26,11 @@ public class IdUnavailableException extends CoordException {
         this(kind, tag, message, cause, kind == Kind.NOT_CONFIGURED);
     }
 
-    /** @param lasting see {@link #isLasting()} */
+    /**
+     * @param lasting Creates an exception for a tag, and says whether a retry can help.
+     *
+     * @param lasting see {@link #isLasting()}
+     */
     protected IdUnavailableException(String tag, String message, @Nullable Throwable cause, boolean lasting) {
         this(lasting ? Kind.NOT_CONFIGURED : Kind.UNREACHABLE, tag, message, cause, lasting);
     }

@@ -19,8 +19,9 @@ public interface WorkerLease {
     WorkerWindow window();
 
     /**
-     * Returns the clock from which the generator takes the times for its ids; empty if a store reserves these times.
-     * Generators in one process share one sequence of ids if they have the same tag, worker number and clock.
+     * Returns the clock from which the generator takes the times for its ids. Empty if the worker number is leased from
+     * a store, because the times then come from that store. Generators in one process share one sequence of ids if they
+     * have the same tag, worker number and clock.
      */
     default Optional<InstantSource> clock() {
         return Optional.empty();

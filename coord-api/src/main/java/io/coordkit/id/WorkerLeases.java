@@ -59,7 +59,9 @@ public final class WorkerLeases {
         return VersionConflict.explaining(() -> store.provider().open(store.text(), settings));
     }
 
-    /** Returns a source that leases worker numbers from the given store. Closing the source closes the store. */
+    /**
+     * Returns a source that leases worker numbers from the given store. Closing the source also closes {@code records}.
+     */
     public static WorkerLeaseSource on(WorkerRecords records) {
         return new StoredLeases(records);
     }

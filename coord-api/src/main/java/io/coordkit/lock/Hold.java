@@ -6,11 +6,18 @@ import java.time.Duration;
  * The ownership of a lock. It has a fencing token, with which a resource, such as a database, can refuse the writes of
  * older holders.
  *
- * <p>If the lock expires while the JVM is running, the holder learns of the loss before the store can give the lock to
- * another client. If the lock is lost for another reason (failover, eviction, deletion), the holder learns of it at the
- * next renewal, or at the next poll of its lease, at most a third of the TTL later. If the lock expires while the JVM
- * is paused, the first {@link #check()} after the pause reports the loss. Only the token protects writes at all times,
- * and only if the resource checks it (see Kleppmann, "How to do distributed locking", 2016).
+ * <p>A holder can lose its lock. When it learns of the loss depends on the cause:
+ *
+ * <ul>
+ *   <li>The lock expires while the JVM is running. The holder learns of it before the store can give the lock to
+ *       another client.
+ *   <li>The lock disappears by a failover, an eviction or a deletion. The holder learns of it when it next renews the
+ *       lock or checks its lease, at most a third of the TTL later.
+ *   <li>The lock expires while the JVM is paused. The first {@link #check()} after the pause reports the loss.
+ * </ul>
+ *
+ * <p>Only the token protects writes at all times, and only if the resource checks it (see Kleppmann, "How to do
+ * distributed locking", 2016).
  *
  * <p>Thread-safe. Any thread may use and close it.
  */
@@ -75,14 +82,15 @@ public interface Hold extends AutoCloseable {
 
     /**
      * Sets a new end for the {@linkplain Mutex#withLease lease} of this lock, and waits for the store's answer. The
-     * token and the minimum time stay the same.
+     * token stays the same. So does the minimum time, which is the {@code atLeast} of
+     * {@link Mutex#withLease(Duration, Duration)}.
      *
      * @param atMost how long the lock lasts from now, 100 ms to 1 day. The new end may be earlier than the old one, but
      *     not earlier than the minimum time
      * @throws LockLostException if the lock was lost, or its lease ended before the store answered
-     * @throws LockUnreachableException if the store did not answer, or does not allow so long a lease. The lock is then
-     *     held until the earlier of the two ends, and you can repeat the call. After that end, the store may keep the
-     *     lock until the later one
+     * @throws LockUnreachableException if the store did not answer, or does not allow so long a lease. You can repeat
+     *     the call. The store may now have either the old end or the new one. So this hold is valid only until the
+     *     earlier of the two, but other clients may have to wait until the later one
      * @throws InterruptedException if interrupted while waiting; the call may still take effect
      * @throws IllegalStateException if this hold is closed
      * @throws IllegalArgumentException if the time is out of range
@@ -122,8 +130,9 @@ public interface Hold extends AutoCloseable {
      * answer, never throws an exception, and is idempotent. If the lock was lost, closing does not affect its next
      * holder.
      *
-     * <p>If the process exits without closing the client, it first waits up to 3 seconds for the releases that have
-     * begun. While the process exits, this method itself waits that long for the release of a lease.
+     * <p>If the JVM exits while the lock client is still open, the exit waits up to 3 seconds for releases that have
+     * begun. If you close a lock with a lease during the exit, for example in a shutdown hook, this method itself waits
+     * up to 3 seconds.
      */
     @Override
     void close();

@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>Each forced release logs a warning with its reason, and sends a {@code LockForced} event. After
  * {@code forceRelease}, the old holder runs its {@code onLost} actions before it releases the lock.
  *
- * <p>The holder of a {@linkplain Mutex#withLease lease} polls the store instead of renewing its lock, and as often. So
- * it learns of a forced release in the same time. If no client holds the lease any more, because its process has died
- * or only its minimum time is left, only {@code forceReleaseImmediately} ends it early.
+ * <p>A lock with a {@linkplain Mutex#withLease lease} is never renewed. Its holder instead checks the lock after each
+ * third of the TTL, so it notices a forced release just as soon. But a lease can also outlast its holder: the process
+ * has died, or the job has ended before its minimum time. Only {@code forceReleaseImmediately} ends such a lease early.
  *
  * <p>Get an instance from {@link LockClient#admin}. Thread-safe. Each call to the store waits up to 10 seconds for the
  * answer, and then throws a {@link BackendUnreachableException}. Even then, a forced release may have taken effect, and
@@ -101,7 +101,8 @@ public final class LockAdmin {
     }
 
     /**
-     * Returns one state for each holder of a lock, in the order of their requests. Only {@link #readers} can be several.
+     * Returns one state for each holder of a lock, in the order of their requests. Only the {@link #readers} of a
+     * read-write lock can hold a lock together, so other locks have at most one entry.
      *
      * @throws IllegalArgumentException if the name is empty, too long or not encodable
      */
@@ -164,7 +165,8 @@ public final class LockAdmin {
     }
 
     /**
-     * As {@link #forceRelease(String, String)}, but only if the lock has not got another holder since it was inspected.
+     * As {@link #forceRelease(String, String)}, but only if the lock still has the holder that you saw with
+     * {@link #inspect}.
      *
      * @param leastToken {@link LockStatus#leastToken} of the holder that is to lose the lock. Readers share a token, so
      *     those that have joined since lose the lock too
@@ -189,8 +191,8 @@ public final class LockAdmin {
     }
 
     /**
-     * As {@link #forceReleaseImmediately(String, String)}, but only if the lock has not got another holder since it was
-     * inspected.
+     * As {@link #forceReleaseImmediately(String, String)}, but only if the lock still has the holder that you saw with
+     * {@link #inspect}.
      *
      * @param leastToken {@link LockStatus#leastToken} of the holder that is to lose the lock. Readers share a token, so
      *     those that have joined since lose the lock too

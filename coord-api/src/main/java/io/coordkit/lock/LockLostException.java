@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockLostException extends LockException {
     private static final long serialVersionUID = 1L;
 
-    /** The lock's name is put before the message. */
+    /** Creates the exception. Its text is the lock's name, followed by the given message. */
     public LockLostException(String lockName, String message, @Nullable Throwable cause) {
         super(lockName, message, cause);
     }

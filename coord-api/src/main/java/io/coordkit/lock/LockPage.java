@@ -18,7 +18,10 @@ public final class LockPage {
         return holders;
     }
 
-    /** Returns where the next page begins; empty after the last page. A page without locks need not be the last one. */
+    /**
+     * Returns the value to pass to {@link LockAdmin#page} for the next page, or an empty string after the last page.
+     * Continue until this value is empty, even if a page contains no locks.
+     */
     public String next() {
         return next;
     }

@@ -12,8 +12,8 @@ import java.util.Optional;
  * readers on Redis.
  *
  * <p>With Redlock, {@code left} is the time until fewer than a majority of the servers keep the lock. On etcd, it is
- * the rest of the etcd lease, which the client's renewed locks share. On ZooKeeper, it is empty for a lock without a
- * lease, which ends with the client's session.
+ * the remaining time of etcd's own lease, which all automatically renewed locks of one client share. On ZooKeeper, it
+ * is empty for a lock without a lease, which ends with the client's session.
  *
  * <p>On Redis, {@code waiters} omits clients that were silent for one TTL. With Redlock, it is the highest number that
  * any server reports. On PostgreSQL, it can include clients that have died. On other databases it is always 0, because
@@ -40,9 +40,9 @@ public record LockStatus(
         boolean revoked) {
 
     /**
-     * Returns the smallest fencing token that the holder can have. The real token is greater by one for each time that
-     * callers in the holder's client have handed the lock over to each other. The tokens of readers are greater by one
-     * more.
+     * Returns the smallest fencing token that the holder can have. The store does not know the exact token, because
+     * callers in one client can hand the lock over to each other without the store. Each such hand-over adds one to the
+     * token. For the readers of a read-write lock, add one more.
      */
     public long leastToken() {
         return grant << LockEngine.HAND_OVER_BITS;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockUnreachableException extends LockException {
     private static final long serialVersionUID = 1L;
 
-    /** The lock's name is put before the message. */
+    /** Creates the exception. Its text is the lock's name, followed by the given message. */
     public LockUnreachableException(String lockName, String message, @Nullable Throwable cause) {
         super(lockName, message, cause);
     }

@@ -70,15 +70,17 @@ public interface Mutex {
     <T, E extends Exception> T call(Duration wait, LockedBody<T, E> body) throws InterruptedException, E;
 
     /**
-     * Returns this mutex for jobs that must not block it for longer than a certain time. The store keeps the lock for
-     * {@code atMost} after it was acquired, and the client never renews it. So the lock is also held while the store is
-     * unreachable. When the time is over, the hold reports a loss, and another client can get the lock. If the process
-     * dies, the lock stays taken until then. {@link Hold#extend} sets a new end.
+     * Returns a view of this mutex that is held for a fixed time, called a lease. Use it for a job that must not block
+     * others for ever if it hangs. The store keeps the lock for {@code atMost} after it was acquired, and the client
+     * never renews it. So the lock is also held while the store is unreachable. When the time is over, the hold reports
+     * a loss, and another client can get the lock. If the process dies, the lock stays taken until then.
+     * {@link Hold#extend} sets a new end.
      *
      * <p>After each third of its TTL, the client asks the store whether the lock is lost, for example by a
      * {@linkplain LockAdmin#forceRelease(String, String) forced release}. If it gets no answer, the lock stays held.
      *
-     * <p>This is the same lock in the store, so all requests for its name exclude each other.
+     * <p>With or without a lease, a name stands for the same lock in the store. So holders of both kinds exclude each
+     * other.
      *
      * @param atMost 100 ms to 1 day
      * @throws IllegalArgumentException if the time is out of range
@@ -105,7 +107,8 @@ public interface Mutex {
     /**
      * Returns this mutex as a {@link Lock} of the JDK. The thread that locks it is its owner. The owner may lock it
      * again without a call to the store, and must unlock it the same number of times. All {@code Lock} objects for one
-     * name from one client are the same lock. If some of them have a lease, the outermost call decides.
+     * name from one client are the same lock. If a thread locks several of them, and only some have a lease, the one
+     * that it locked first decides whether a lease applies.
      *
      * <p>{@code lock} waits up to 366 days. {@code lock} and {@code tryLock} throw {@link LockUnreachableException} if
      * the store does not answer, as the methods above do. They throw {@link LockLostException} if the owner locks again

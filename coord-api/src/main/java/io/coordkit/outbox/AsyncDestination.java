@@ -4,28 +4,34 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A {@link Destination} that acknowledges later, such as the client of a broker. No thread waits for the
- * acknowledgement, so many keys are in flight at once. The next message of a key is sent only after the acknowledgement
- * of the one before.
+ * A {@link Destination} that returns a future, such as the client of a broker. The future, also called the stage,
+ * completes when the receiver has acknowledged the message. No thread waits for it, so messages with many different
+ * keys can be on their way at once. Messages with the same key are sent one by one, each after the previous one was
+ * acknowledged.
  *
- * <p>A process claims up to 2,048 messages for first attempts, and as many for repeats. Each key has up to 16 of these.
- * Each kind has as many further places for keys that have had no answer for 3 s. If the outbox's {@code concurrency} is
- * set, it limits the open stages instead, and a thread waits for each.
+ * <p>One process works on up to 2,048 new messages at once, and on 2,048 more that have failed before. At most 16 of
+ * them have the same key. Some keys may get no answer, for example because a Kafka partition is offline. After 3 s,
+ * such a key stops counting towards its limit, so that other keys continue. Each of the two limits allows this for up
+ * to 2,048 keys.
  *
- * <p>The destination needs a time limit of its own, because the outbox cannot take a message back from it. At its
- * {@code call-timeout}, the outbox only warns. After eight times that time or its {@code lease}, whichever is longer, it
- * cancels the stage and repeats the message. Must be thread-safe.
+ * <p>If you set the outbox's {@code concurrency}, only that many futures are open at once, and a thread waits for each.
+ *
+ * <p>Give the destination's client a time limit of its own, because the outbox cannot stop a send that has begun. If a
+ * future is still open after the outbox's {@code call-timeout}, the outbox only logs a warning. It gives up after eight
+ * times the longer of {@code call-timeout} and {@code lease}. It then cancels the future, and repeats the message. Must
+ * be thread-safe.
  */
 @FunctionalInterface
 public interface AsyncDestination extends Destination {
 
     /**
-     * Begins a delivery. The outbox calls this method on its own threads, and never from the completion of a stage. It
-     * may block while the destination has no room, and is interrupted only by a close or when the outbox gives up.
+     * Starts to deliver a message. The outbox calls this method on its own threads, never on the thread that completed
+     * an earlier stage. So the method may block, for example while the client's buffer is full. Its thread is
+     * interrupted only if the outbox is closed or gives up this attempt.
      *
-     * @return completes when the message is safe, because the outbox then deletes it. If the stage fails, the message is
-     *     repeated later
-     * @throws Exception with the same effect as a failed stage
+     * @return a stage that must complete only when the receiver has safely taken the message, because the outbox then
+     *     deletes it. If the stage fails, the message is repeated later
+     * @throws Exception if the delivery cannot start. The message is repeated later
      */
     CompletionStage<?> send(Message message) throws Exception;
 

@@ -5,12 +5,17 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Lets each message, or each request with an idempotency key, take effect once at one receiver. The id is stored in the
- * same transaction as the receiver's own writes. A simultaneous call with the same id waits until that transaction has
- * ended.
+ * Recognises duplicates, so that each message takes effect only once at a receiver. For example, the message "add 10
+ * points" arrives twice. The receiver calls {@code once} with the message's id both times, and only the first call adds
+ * the points. This also works for requests with an idempotency key.
  *
- * <p>On MySQL and MariaDB, a duplicate that has waited for a failed call locks the gap around its id. Other ids then
- * wait for its work. {@code once} frees the gap if it has begun the transaction itself, and has waited for over 250 ms.
+ * <p>The id is stored in the same transaction as the receiver's own writes. A simultaneous call with the same id waits
+ * until that transaction has ended.
+ *
+ * <p>On MySQL and MariaDB, a duplicate can delay calls with other ids. This happens if the duplicate waits for the
+ * first call, and that call rolls back. The database then gives the duplicate a gap lock, which blocks neighbouring ids
+ * until its transaction ends. {@code once} releases this lock before the work if it has begun the transaction itself,
+ * and the wait took over 250 ms.
  *
  * <p>An id is 1 to 255 bytes in UTF-8. It is forgotten after the retention, by default 7 days. A later duplicate takes
  * effect again. Thread-safe.
@@ -28,7 +33,8 @@ public interface Inbox {
 
     /**
      * As {@link #once(Connection, String, Action)}, and stores the result of the work. A duplicate gets the stored
-     * result. The requests are not compared, so make the caller's identity a part of the id.
+     * result. Only the ids are compared, and not the requests. If two customers send the same id, the second one would
+     * get the result of the first. So make the caller's identity a part of the id.
      *
      * @param codec converts the result to at most {@link Message#MAX_BYTES}
      * @throws IllegalArgumentException if the codec cannot write the new result and read it back
@@ -42,7 +48,10 @@ public interface Inbox {
      */
     boolean once(String id, Action work) throws SQLException;
 
-    /** As {@link #once(Connection, String, Codec, Outbox.Work)}, in the transaction of {@link #once(String, Action)}. */
+    /**
+     * As {@link #once(Connection, String, Codec, Outbox.Work)}, but without a connection from the caller. It uses this
+     * thread's current transaction, or a new one if there is none; see {@link #once(String, Action)}.
+     */
     <T> T once(String id, Codec<T> codec, Outbox.Work<T> work) throws SQLException;
 
     /** Work in an open database transaction that has no result. */

@@ -43,7 +43,8 @@ public final class Message {
     }
 
     /**
-     * Returns the first attempt of a message without a trace or headers. For transports, and for tests of destinations.
+     * Creates a message, for example to test a destination or to write a transport. Its {@link #attempt} is 1, and it
+     * has no trace and no headers.
      *
      * @param id 1 to 64 printable ASCII characters without spaces
      * @throws IllegalArgumentException if an argument is outside the limits of {@link Outbox#send}
@@ -85,7 +86,10 @@ public final class Message {
         return new Message(id, destination, key, bytes, attempt, traceparent, MessageHeaders.checked(all));
     }
 
-    /** The same in every delivery of this message. No other message has it, in any database. */
+    /**
+     * The id of the message, which stays the same when a delivery is repeated. No other message has this id, even in
+     * another database.
+     */
     public String id() {
         return id;
     }
@@ -95,7 +99,10 @@ public final class Message {
         return destination;
     }
 
-    /** The key that orders this message. Empty if it was sent without a key. */
+    /**
+     * The key of the message, such as a customer's id. Messages with the same destination and key keep their order.
+     * Empty if the message was sent without a key.
+     */
     public Optional<String> key() {
         return Optional.ofNullable(key);
     }
@@ -119,7 +126,10 @@ public final class Message {
         return PayloadChecks.readNew(reader, bytes());
     }
 
-    /** One more than the number of recorded failures. A crash is not recorded, so 1 does not prove a first delivery. */
+    /**
+     * The number of this delivery attempt, counted from 1. Only recorded failures raise the number, and a crash of the
+     * sender is not recorded. So a message can be a duplicate even if this number is 1.
+     */
     public int attempt() {
         return attempt;
     }
@@ -129,7 +139,7 @@ public final class Message {
         return traceparent;
     }
 
-    /** Leaves out the key, the headers and the content, which may be personal data. */
+    /** Describes the message without its key, headers and content, because these may be personal data. */
     @Override
     public String toString() {
         return "Message " + id + " to '" + destination + "' (" + bytes.length + " bytes, attempt " + attempt + ")";

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Stores messages in the caller's own database transaction, and delivers them after its commit.
  *
  * <p><b>Promised.</b> A message is delivered at least once after the commit, and never after a rollback. Messages with
- * the same destination and key are first delivered in the order of their commits. A message that fails is repeated
- * until it succeeds or an operator skips it. It blocks only the later messages of its key. Any number of processes
- * share the deliveries.
+ * the same destination and key arrive in the order of their commits, apart from duplicates. A message that fails is
+ * repeated until it succeeds or an operator skips it. It blocks only the later messages of its key. Any number of
+ * processes share the deliveries.
  *
  * <p><b>Not promised.</b> A message can arrive twice, also after later messages of its key. An {@link Inbox} hides such
  * duplicates. Thread-safe.
@@ -60,7 +60,10 @@ public interface Outbox extends MessageWriter, AutoCloseable {
      */
     void deliverTo(String name, Destination destination);
 
-    /** As {@link #deliverTo}, for a client that returns a future. A message stays until its future has succeeded. */
+    /**
+     * As {@link #deliverTo}, for a client that returns a future. The outbox keeps each message until its future has
+     * succeeded.
+     */
     default void deliverToAsync(String name, AsyncDestination destination) {
         deliverTo(name, destination);
     }

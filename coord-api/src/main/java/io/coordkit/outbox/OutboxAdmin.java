@@ -10,19 +10,25 @@ import org.jspecify.annotations.Nullable;
  * Lets operators see the undelivered messages of all processes, and repeat or skip them. Callers can drop messages, so
  * give only operators access. Times come from the database's clock.
  *
- * <p>{@link #show}, {@link #retry} and {@link #skip} may read the whole table. An index on the id would slow every
- * message.
+ * <p>{@link #show}, {@link #retry} and {@link #skip} may scan the whole table. The table has no index on the message
+ * id, because that index would make every message slower.
  *
- * <p>A {@code limit} is 1 to 1,000. The parameter {@code after} is empty for the first page, and then the
- * {@code position()} of the last entry. All methods throw a {@link io.coordkit.BackendUnreachableException} if the
- * database fails. Thread-safe.
+ * <p>Lists come in pages of up to {@code limit} entries, from 1 to 1,000. For the first page, pass an empty string as
+ * {@code after}. For the next page, pass the {@code position()} of the last entry. All methods throw a
+ * {@link io.coordkit.BackendUnreachableException} if the database fails. Thread-safe.
  */
 public interface OutboxAdmin {
 
-    /** Returns the backlog of each destination that has undelivered messages, by name. Reads all these messages. */
+    /**
+     * Returns the backlog of each destination that has undelivered messages, sorted by name. The database scans all
+     * undelivered messages for this call.
+     */
     List<Backlog> backlogs();
 
-    /** Returns the messages of a destination that have failed, in the order of their keys. Each blocks its key. */
+    /**
+     * Returns the messages of a destination that have failed, in the order of their keys. Until such a message is
+     * delivered or skipped, later messages with its key wait.
+     */
     List<Waiting> blocked(String destination, String after, int limit);
 
     /**
@@ -36,9 +42,10 @@ public interface OutboxAdmin {
     Optional<Waiting> show(String id);
 
     /**
-     * Ends the wait before the next attempt of a message that has failed.
+     * Lets a failed message be delivered again now, instead of at its next scheduled attempt.
      *
-     * @param seenFailures the {@link Waiting#failures} that the operator saw
+     * @param seenFailures the {@link Waiting#failures} that the operator saw. It prevents an action on a message that
+     *     has failed again since then
      * @return false if nothing was done: the message is gone, is being delivered, or has another number of failures
      */
     boolean retry(String id, int seenFailures);
@@ -47,7 +54,8 @@ public interface OutboxAdmin {
      * Gives up a message, so that the later messages of its key continue. An earlier attempt may have reached the
      * destination. The message is kept among the {@link #skipped} ones.
      *
-     * @param seenFailures the {@link Waiting#failures} that the operator saw
+     * @param seenFailures the {@link Waiting#failures} that the operator saw. It prevents an action on a message that
+     *     has failed again since then
      * @param who the operator, 1 to 300 characters
      * @param why the reason, 1 to 300 characters
      * @return false if nothing was done: the message is gone, is being delivered, or has another number of failures
@@ -80,7 +88,7 @@ public interface OutboxAdmin {
         /** The name of the destination. */
         String destination();
 
-        /** Empty if the message was sent without a key. */
+        /** The key of the message; empty if it was sent without a key. */
         Optional<String> key();
 
         /** When the message was written. */
@@ -92,7 +100,10 @@ public interface OutboxAdmin {
         /** The error of the last attempt that has failed. Empty if none has. */
         String lastError();
 
-        /** The value of {@code after} for the entries that follow this one. It consists of letters, digits and dots. */
+        /**
+         * The position of this entry in its list. Pass it as {@code after} to get the entries that follow. It consists
+         * of letters, digits and dots.
+         */
         String position();
     }
 
@@ -101,12 +112,15 @@ public interface OutboxAdmin {
         /** The size of the content in bytes. */
         int size();
 
-        /** Whether a process has claimed the message, and its lease has not expired. */
+        /** Whether a process has claimed the message for delivery, and that claim has not expired. */
         boolean isBeingDelivered();
 
         /**
-         * The earliest time of the next attempt. During a delivery, this is the end of the lease. It is in the year
-         * 9999 if the message seems to kill its process, and waits for an operator.
+         * The earliest time of the next attempt. While a process is delivering the message, this is the time at which
+         * its claim expires.
+         *
+         * <p>If processes keep dying while they deliver this message, the outbox stops repeating it until an operator
+         * acts. The time is then in the year 9999.
          */
         Instant nextAttempt();
     }

@@ -30,7 +30,10 @@ public interface OutboxEvent extends CoordEvent {
         Duration sinceSent();
     }
 
-    /** An attempt has failed. The message will be repeated, and blocks its key until it succeeds. */
+    /**
+     * An attempt to deliver a message has failed. The message will be repeated, and later messages with its key wait
+     * until it succeeds.
+     */
     interface Failed extends OutboxEvent {
         /** The {@link Message#id}. */
         String id();
@@ -43,9 +46,10 @@ public interface OutboxEvent extends CoordEvent {
     }
 
     /**
-     * The backlog of a destination was measured. Each process reports the destinations that it delivers to, and all
-     * others that have a backlog. It does so about every 10 s, and less often while the backlog is very large. The
-     * numbers cover all processes, so do not add them up. A backlog that has ended is reported with zeros.
+     * The undelivered messages of a destination, called its backlog, were counted. Each process reports the
+     * destinations that it delivers to, and all others that have a backlog. It does so about every 10 s, and less often
+     * while the backlog is very large. The numbers cover all processes, so do not add them up. When all messages have
+     * been delivered, the event reports zeros.
      */
     interface BacklogMeasured extends OutboxEvent, OutboxAdmin.Backlog {
         @Override

@@ -3,14 +3,18 @@ package io.coordkit.saga;
 import java.time.Duration;
 
 /**
- * What an outside service guarantees about its idempotency keys, and for how long. This decides how a saga or a
- * participant of TCC transactions undoes a call whose outcome is unknown. For TCC, the action is the try, and the
- * compensation is the cancel. Immutable.
+ * What an outside service, such as a payment provider, guarantees about its idempotency keys. Such a key is an id that
+ * you send with a call, so that the service can recognise a repeat. Immutable.
  *
- * <p>Every service must carry out the calls with one key at most once, even if they arrive at the same time. That is not
- * enough, because an action can arrive after its compensation. So the service must also give one of these guarantees.
+ * <p>Suppose that a charge times out, and the order is then aborted. Coordkit must undo the charge, but does not know
+ * whether it took place. The guarantee tells Coordkit how to do this safely. In a saga, the charge is the action, and
+ * the refund is its compensation. In a TCC transaction, they are the try and the cancel.
  *
- * <p>Coordkit repeats a call only while the service remembers its key. After that, the call needs attention. A
+ * <p>Every service must carry out the calls with one key at most once, even if they arrive at the same time. That alone
+ * is not enough, because a delayed charge could arrive after its refund. So the service must also give one of two
+ * guarantees: {@link #repeatsAnswers} or {@link #remembersCancels}.
+ *
+ * <p>Coordkit repeats a call only while the service remembers its key. After that, an operator must check the call. A
  * repeat takes time to arrive, so subtract a margin from the time that the service promises.
  */
 public final class KeyGuarantee {
@@ -28,20 +32,24 @@ public final class KeyGuarantee {
     }
 
     /**
-     * The service gives each repeated action the answer of the first one, even if that was a refusal. After an abort
-     * without an answer, Coordkit repeats the action until it gets one. It compensates only if the action has succeeded.
+     * Declares that the service answers a repeated action as it answered the first one, even if that was a refusal.
+     * Suppose that a charge gets no answer, and the order is aborted. Coordkit then repeats the charge with the same
+     * key until the service answers. It runs the compensation only if the answer is a success.
      *
-     * @param memory how long after its first call the service remembers a key at least; 1 second or longer
+     * @param memory the minimum time for which the service remembers a key, counted from the first call with that key;
+     *     1 second or longer
      */
     public static KeyGuarantee repeatsAnswers(Duration memory) {
         return new KeyGuarantee(true, memory);
     }
 
     /**
-     * The service can undo an action by its key, even before the action has arrived. It then refuses that key. Coordkit
-     * compensates whenever the action may have begun, with or without a result.
+     * Declares that the service can undo an action by its key, even before the action has arrived. If the action
+     * arrives later, the service refuses it. Suppose that a charge gets no answer, and the order is aborted. Coordkit
+     * then runs the compensation without knowing the charge's result. It does so whenever the action may have begun.
      *
-     * @param memory how long after its first call the service remembers a key at least; 1 second or longer
+     * @param memory the minimum time for which the service remembers a key, counted from the first call with that key;
+     *     1 second or longer
      */
     public static KeyGuarantee remembersCancels(Duration memory) {
         return new KeyGuarantee(false, memory);
@@ -52,7 +60,7 @@ public final class KeyGuarantee {
         return repeatsAnswers;
     }
 
-    /** How long after its first call the service remembers a key at least. */
+    /** The minimum time for which the service remembers a key, counted from the first call with that key. */
     public Duration memory() {
         return memory;
     }

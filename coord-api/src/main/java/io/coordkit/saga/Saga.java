@@ -10,7 +10,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a saga: steps with compensations, then at most one pivot, then steps that only go forward. Immutable.
+ * The definition of a saga, which is a sequence of steps that each commit by themselves. Immutable.
+ *
+ * <p>The first steps each have a compensation, which undoes the step if the saga aborts. At most one pivot follows: a
+ * step that may still refuse, but cannot be undone. The last steps cannot abort the saga. In this example, a refusal of
+ * {@code SHIP} undoes the charge and the reservation:
  *
  * <pre>{@code
  * static final Saga<Order> CHECKOUT = Saga.named("checkout", 1, ORDER_CODEC)
@@ -64,7 +68,7 @@ public final class Saga<I> {
      *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores
      * @param version 1 or greater
-     * @param input the codec of the input, which may take 1 MiB. Equal inputs must give equal bytes
+     * @param input the codec of the input, which can have up to 1 MiB. Equal inputs must give equal bytes
      */
     public static <I> Saga<I> named(String name, int version, Codec<I> input) {
         if (version < 1) {
@@ -84,8 +88,9 @@ public final class Saga<I> {
     }
 
     /**
-     * Adds the step that may refuse, but cannot be undone. Once it has begun, the deadline and cancellations no longer
-     * apply. It is repeated until its outcome is known.
+     * Adds the pivot: the last step that may abort the saga by a refusal. The pivot itself cannot be undone, like the
+     * shipping of a parcel. Once it has begun, neither the deadline nor a cancellation aborts the saga. It is repeated
+     * until it has succeeded or refused.
      */
     public Saga<I> pivot(SagaStep<? super I, ?> step) {
         require(
@@ -102,16 +107,16 @@ public final class Saga<I> {
     }
 
     /**
-     * Adds a step that only goes forward. Once it has begun, the saga cannot abort. If it refuses, the saga needs
-     * attention.
+     * Adds a step that is never undone, such as a confirmation mail. Once the step has begun, the saga cannot abort. If
+     * the step refuses, the saga needs attention: it waits for an operator.
      */
     public Saga<I> then(SagaStep<? super I, ?> step) {
         return with(step, reversible, hasPivot);
     }
 
     /**
-     * Sets the time from a saga's start after which it aborts, unless it has reached a step that cannot be undone. A
-     * call that is running then may still finish. By default, there is no deadline.
+     * Sets how long a saga may take, counted from its start. After this time, the saga aborts, unless it has reached a
+     * step that cannot be undone. A call that is running then may still finish. By default, there is no deadline.
      *
      * @param limit from 1 ms to 10 years
      */

@@ -4,85 +4,111 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets operators list, retry, cancel and end sagas, settle their calls, and send their signals. It needs no definitions. Give only
- * operators access. Thread-safe.
+ * Lets operators list, retry, cancel and end sagas, settle their calls, and send their signals. To settle a call means
+ * to tell Coordkit whether the call took effect. This interface also works in a process that has not registered the
+ * sagas' definitions. Give only operators access. Thread-safe.
  *
- * <p>Each change takes the {@link SagaDetails#revision} that the operator saw. If the saga has changed since or is no
- * longer stored, the change does nothing and returns false. Otherwise {@code who} and {@code why} are stored with the
- * saga. Each has 1 to 300 characters. All methods throw a {@link io.coordkit.BackendUnreachableException} if the
- * database fails.
+ * <p>A saga may continue while an operator looks at it. So each method that changes a saga takes the
+ * {@link SagaDetails#revision} that the operator saw. If the saga has changed since or is no longer stored, the method
+ * does nothing and returns false. Otherwise it stores the operator's name ({@code who}) and reason ({@code why}) with
+ * the saga. Each has 1 to 300 characters.
+ *
+ * <p>All methods throw a {@link io.coordkit.BackendUnreachableException} if the database fails.
  */
 public interface SagaAdmin extends AutoCloseable {
 
     /**
      * Returns one page of sagas, the earliest start first.
      *
-     * @throws IllegalArgumentException if the beginning of the page is malformed
+     * @throws IllegalArgumentException if the value of {@link SagaQuery#after(String)} is malformed
      */
     Page list(SagaQuery query);
 
     /** Returns the details of one saga; empty if it is not stored. */
     Optional<SagaDetails> show(String id);
 
-    /** Counts the open sagas of each name and version, in that order. Versions without open sagas are left out. */
+    /**
+     * Counts the open sagas of each name and version. The list is sorted by name, and then by version. Versions without
+     * open sagas are left out.
+     */
     List<Version> versions();
 
     /**
-     * Repeats the current action or compensation now, and counts its attempts from zero. The saga then needs no
-     * attention. Unless {@link SagaDetails#isRetrySafe}, check the call and settle it instead. After a forgotten key or
-     * a local step in doubt, a retry settles the call as having no effect. After a signal's timeout, a retry waits that
-     * long again. A retry ends no wait.
+     * Repeats the saga's current action or compensation now. Use this after you have removed the cause of its failures.
+     * The saga no longer needs attention, and its attempts count from zero again.
      *
-     * @throws IllegalStateException if the saga has finished, or a settled call has succeeded late
+     * <p>Check {@link SagaDetails#isRetrySafe} first. For example, an outside service may have forgotten the call's
+     * idempotency key, or a local step may have committed a part of its writes. In these two cases, a retry declares
+     * that the earlier call had no effect, so the work could be done twice. Find out what has happened, and settle the
+     * call instead.
+     *
+     * <p>If the saga needs attention because a signal has timed out, a retry starts the whole timeout again. A retry
+     * never shortens a sleep or the wait for a signal.
+     *
+     * @throws IllegalStateException if the saga has finished. Also if a call has succeeded after an operator had
+     *     settled it; settle that late call first
      */
     boolean retry(String id, String revision, String who, String why);
 
     /**
-     * Ends the repeats of the current call, so that an operator can check and settle it. The saga then needs attention,
-     * also beyond its deadline. A local step that is running is rolled back. Another call that has begun may still take
-     * effect.
+     * Stops repeating the saga's current call, so that an operator can check whether it took effect, and then settle
+     * it. The saga waits for the operator, even after its deadline. A local step that is running is rolled back. A call
+     * to another service that has already begun may still take effect.
      *
-     * @throws IllegalStateException if the saga has finished, or its step only waits
+     * @throws IllegalStateException if the saga has finished, or has no call to stop because it sleeps or waits for a
+     *     signal
      */
     default boolean stop(String id, String revision, String who, String why) {
         throw new UnsupportedOperationException("These sagas cannot be stopped");
     }
 
     /**
-     * Says what has happened to the {@link SagaDetails#stoppedCall}. Read the revision first, and then check the call.
-     * An aborted saga stays aborted. If the call succeeds afterwards, the saga needs attention again.
+     * Tells Coordkit whether the {@link SagaDetails#stoppedCall} took effect, so that the saga can continue. For
+     * example, a charge got no answer, and you have looked it up at the payment provider. Read the revision before you
+     * look, so that any change in the meantime is noticed.
+     *
+     * <p>An aborted saga stays aborted. The original call may still be on its way. If it succeeds after you have
+     * settled it, the saga needs attention again.
      *
      * @param tookEffect true if the call took effect, or its work was done by hand. The saga continues after it. False
      *     if it has no effect, or was undone by hand. If the saga still needs the call, it repeats it with a new key
-     * @throws IllegalArgumentException if an action took effect, and the registered definition needs its result
-     * @throws IllegalStateException unless the saga needs attention, and {@link SagaDetails.Call#canSettle}
+     * @throws IllegalArgumentException if {@code tookEffect} is true for an action that has a result in the registered
+     *     definition. Use the method with a {@code result} then
+     * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false
      */
     default boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
         throw new UnsupportedOperationException("These sagas cannot be settled");
     }
 
     /**
-     * Says that the stopped action took effect, with this result. The result is read strictly; see
-     * {@code docs/reference/values.md}. If this admin's process has not registered the definition, a process that has
-     * checks the result later. After a refusal there, the saga needs attention again at that step.
+     * Tells Coordkit that the stopped action took effect, and supplies its result. For example, a charge got no answer,
+     * and you have found its receipt at the payment provider.
      *
-     * @param result as the step's codec writes it; at most 1 MiB
+     * <p>The result must match the step's format exactly, so a misspelt JSON property is refused; see
+     * {@code docs/reference/values.md}. This check needs the saga's definition. If this process has not registered it,
+     * a process that runs the saga makes the check later. If the result is refused then, the saga needs attention again
+     * at the same step.
+     *
+     * @param result the result in the format that the step's codec writes; at most 1 MiB
      * @throws IllegalArgumentException if the result is too large or refused, or the call has no result
-     * @throws IllegalStateException unless the saga needs attention, and {@link SagaDetails.Call#canSettle}
+     * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false
      */
     default boolean settle(String id, String revision, byte[] result, String who, String why) {
         throw new UnsupportedOperationException("These sagas cannot be settled");
     }
 
     /**
-     * Sends the signal that the saga {@link SagaDetails#waitsFor}, for example after a webhook was lost. If the saga holds
-     * an unreadable value, this one replaces it. To discard that value instead, settle the call as having no effect.
+     * Sends the signal that the saga {@link SagaDetails#waitsFor}, for example after a webhook was lost. If the signal
+     * has already arrived with a value that the step cannot read, the new value replaces it. To discard the unreadable
+     * value without a replacement, call {@code settle} with {@code tookEffect} set to false.
      *
-     * <p>The value is read strictly, as a settled result is. If this admin's process has not registered the definition, a
-     * process that has checks the value later. After a refusal there, the saga needs attention.
+     * <p>The value must match the signal's format exactly; see {@code docs/reference/values.md}. This check needs the
+     * saga's definition. If this process has not registered it, a process that runs the saga makes the check later. If
+     * the value is refused then, the saga needs attention.
      *
-     * @param value as the signal's codec writes it. A later signal of the application is a repeat if its value is equal
-     *     to this one. With another value, it fails, because it may still stand for the same event
+     * @param value the value in the format that the signal's codec writes. The application may still send the same
+     *     signal later. With an equal value, that counts as a repeat. With another value, the application gets an
+     *     exception, because Coordkit cannot tell whether both mean the same event
      * @throws IllegalArgumentException if the value is refused, or larger than {@link SagaSignal#MAX_BYTES}
      * @throws IllegalStateException unless the saga waits for a signal
      */
@@ -99,18 +125,21 @@ public interface SagaAdmin extends AutoCloseable {
 
     /**
      * Ends the saga without compensating anything. Steps that are done stay done, and a call to another service that
-     * has begun may still take effect. Accepted signals are not compensated, and later ones are too late. The operator
-     * must repair the data.
+     * has begun may still take effect. Signals that the saga has accepted are not compensated. New signals get
+     * {@link SignalOutcome#TOO_LATE}. The operator must repair the data.
      *
      * @throws IllegalStateException if the saga has finished
      */
     boolean abandon(String id, String revision, String who, String why);
 
-    /** Closes what was opened for this object alone. Does nothing for the object of {@link Sagas#admin}. */
+    /**
+     * Closes the resources of an admin that was opened on its own, for example by a tool. Does nothing for the admin
+     * from {@link Sagas#admin}.
+     */
     @Override
     void close();
 
-    /** Some sagas. */
+    /** One page of the sagas that {@link SagaAdmin#list} has found. */
     interface Page {
         /** The sagas of this page. */
         List<SagaDetails> sagas();
@@ -130,10 +159,13 @@ public interface SagaAdmin extends AutoCloseable {
         /** The number of sagas that have not finished. */
         long open();
 
-        /** How many of them need attention. */
+        /** The number of open sagas of this version that wait for an operator. */
         long needingAttention();
 
-        /** How many of them cannot continue, because no living process has registered this version with their steps. */
+        /**
+         * The number of open sagas of this version that no running process can continue. A process can continue a saga
+         * only if it has registered a definition with the same name, version and steps.
+         */
         long withoutProcess();
     }
 }

@@ -2,7 +2,10 @@ package io.coordkit.saga;
 
 import java.sql.Connection;
 
-/** What the code of a step works with. Use it only on the step's thread, and not after the step has returned. */
+/**
+ * Gives the code of a step the saga's id and the results of earlier steps. Use it only on the step's thread, and not
+ * after the step has returned.
+ */
 public interface SagaContext {
 
     /** The id with which the saga was started. */
@@ -29,13 +32,16 @@ public interface SagaContext {
     interface Outside extends SagaContext {
 
         /**
-         * The idempotency key of this call: a UUID of 36 characters in lower case. It differs by saga and step, and
-         * between action and compensation. A later saga with the same id has other keys. So has the repeat of a call
-         * that an operator has settled as having no effect.
+         * The idempotency key of this call: a UUID of 36 characters in lower case. Send it to the service, so that the
+         * service recognises a repeated call.
+         *
+         * <p>Each action and each compensation of each saga has its own key, even if a saga's id is used again later.
+         * The key changes in one case: an operator has settled the call as having no effect, and the saga then calls
+         * again.
          */
         String key();
 
-        /** The {@link #key} of this step's action. By this key, a compensation names the action that it undoes. */
+        /** The {@link #key} of this step's action. A compensation sends it to tell the service which action to undo. */
         String actionKey();
     }
 }

@@ -9,9 +9,11 @@ import java.util.Optional;
 public interface SagaDetails extends SagaStatus {
 
     /**
-     * Identifies the state that these details show, for the changes of {@link SagaAdmin}. It changes with the state, the
-     * step, each accepted signal and the need for attention. Each stop for attention has another one. Further attempts of a step do not change
-     * it.
+     * Identifies the state that these details show. Pass it to the methods of {@link SagaAdmin}, which do nothing if
+     * the saga has changed in the meantime.
+     *
+     * <p>The revision changes when the saga gets another state, moves to another step or accepts a signal. It also
+     * changes each time that the saga begins or ceases to need attention. Further attempts of a step do not change it.
      */
     String revision();
 
@@ -30,20 +32,30 @@ public interface SagaDetails extends SagaStatus {
     /** Since when the saga needs attention; empty if it needs none. */
     Optional<Instant> attentionSince();
 
-    /** Whether the saga goes forward, and has not reached a step that cannot be undone. */
+    /**
+     * Whether the saga can still be cancelled. This is so if it has neither aborted nor finished, and has not reached a
+     * step that cannot be undone.
+     */
     boolean isCancellable();
 
-    /** False if a retry could repeat an effect or cannot help, so that an operator must check and settle the call. */
+    /**
+     * Whether an operator can simply call {@link SagaAdmin#retry}. False if a retry cannot help, or could do the work
+     * twice. For example, a payment provider may have forgotten the idempotency key of a charge. The operator must then
+     * find out whether the call took effect, and settle it.
+     */
     boolean isRetrySafe();
 
-    /** The call that an operator can settle; empty unless the saga needs attention. */
+    /**
+     * The call at which the saga has stopped; empty unless the saga needs attention. An operator can settle this call,
+     * which means to tell Coordkit whether it took effect.
+     */
     default Optional<Call> stoppedCall() {
         return Optional.empty();
     }
 
     /**
-     * What the current step waits for; empty if it waits for nothing, or if its signal has come. A saga that needs
-     * attention can also wait: its signal is overdue, or has an unreadable value.
+     * What the current step waits for; empty if it waits for nothing, or if its signal has come. The value is also
+     * present if the saga needs attention because its signal is overdue or has an unreadable value.
      */
     default Optional<Wait> waitsFor() {
         return Optional.empty();
@@ -70,17 +82,38 @@ public interface SagaDetails extends SagaStatus {
     /** The last 20 changes by operators, oldest first. */
     List<Change> changes();
 
-    /** A call of the current step. Or a call that has succeeded after its settling, which {@link #lastError} names. */
+    /**
+     * A call that an operator must check. Usually this is the action or the compensation of the current step. It can
+     * also be a late call: one that succeeded after an operator had already settled it. {@link SagaDetails#lastError}
+     * then says which call that was.
+     */
     interface Call {
-        /** True for the current step's compensation. An aborted saga may still need the outcome of the action. */
+        /**
+         * Whether this call is the compensation of the current step. It can be false even if the saga has aborted. For
+         * example, a charge got no answer before the abort. The operator must then settle the charge itself, so that
+         * the saga knows whether to refund it.
+         */
         boolean isCompensation();
 
-        /** The idempotency key, if the call belongs to the current step and goes to an outside service; or empty. */
+        /**
+         * The idempotency key, by which an operator can look the call up at the outside service. Empty if the current
+         * step calls no outside service, or if this call succeeded after it had been settled.
+         */
         String key();
 
         /**
-         * Whether this outcome is accepted. A late call can only be settled as having no effect. For a remote call,
-         * that outcome is left to the participant's guard, unless the guard is in doubt about an action.
+         * Whether {@link SagaAdmin} can settle this call with the given value of {@code tookEffect}. These cases are
+         * restricted:
+         *
+         * <ul>
+         *   <li>A call has succeeded after an operator had settled it. Undo any unwanted effect by hand. Only false is
+         *       accepted.
+         *   <li>A call goes to a remote participant. Usually only true is accepted, because only the participant can
+         *       ensure that a call never takes effect. False is also accepted if the participant has reported that its
+         *       action may be partly done.
+         *   <li>A signal has a value that the step cannot read. Only false is accepted, and discards the value.
+         *   <li>The step only sleeps or waits for a signal. It has no call, so neither value is accepted.
+         * </ul>
          */
         boolean canSettle(boolean tookEffect);
     }
@@ -102,20 +135,28 @@ public interface SagaDetails extends SagaStatus {
         /** The step's name. */
         String name();
 
-        /** {@code local}, {@code remote}, {@code outside}, {@code signal} or {@code sleep}. */
+        /**
+         * The kind of step, as described in {@link SagaStep}: {@code local}, {@code remote}, {@code outside},
+         * {@code signal} or {@code sleep}.
+         */
         String kind();
 
-        /** {@code step}, {@code pivot} or {@code then}, as the method of {@link Saga} that added the step. */
+        /** The name of the method of {@link Saga} that added the step: {@code step}, {@code pivot} or {@code then}. */
         String role();
 
         /** The name of a remote step's participant; empty for other steps. */
         String participant();
 
         /**
-         * {@code pending}, {@code running}, {@code done}, {@code compensating} or {@code compensated}. It is
-         * {@code no effect} if the saga aborted before the step was done, and nothing of the step remains. It is
-         * {@code unknown} if the saga was abandoned in this step. A signal step or a sleep can be {@code waiting}. A
-         * signal step is {@code signalled} if the saga has accepted the signal, and has neither used nor compensated it.
+         * The progress of this step. Usually it is {@code pending}, {@code running}, {@code done}, {@code compensating}
+         * or {@code compensated}. The other values are:
+         *
+         * <ul>
+         *   <li>{@code no effect}: the saga aborted before the step was done, and nothing of the step remains.
+         *   <li>{@code unknown}: an operator abandoned the saga during this step.
+         *   <li>{@code waiting}: the step sleeps, or waits for its signal.
+         *   <li>{@code signalled}: the saga has accepted the step's signal, but has not yet used or compensated it.
+         * </ul>
          */
         String state();
     }
@@ -126,8 +167,9 @@ public interface SagaDetails extends SagaStatus {
         Instant time();
 
         /**
-         * {@code retry}, {@code stop}, {@code took-effect}, {@code no-effect}, {@code signal}, {@code cancel} or {@code abandon}.
-         * Coordkit adds {@code late-success} if a settled call succeeds.
+         * What the operator did: {@code retry}, {@code stop}, {@code took-effect}, {@code no-effect}, {@code signal},
+         * {@code cancel} or {@code abandon}. Coordkit itself records {@code late-success} if a call succeeds after an
+         * operator has settled it.
          */
         String action();
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An event in the life of a saga. The process that causes it reports it, at most once. Later versions may add kinds of
- * events.
+ * An event in the life of a saga. Each event is reported at most once, and only in the process that caused it. Later
+ * versions may add kinds of events.
  */
 public interface SagaEvent extends CoordEvent {
 
@@ -27,7 +27,7 @@ public interface SagaEvent extends CoordEvent {
         /** The number of this attempt, from 1. */
         int attempt();
 
-        /** {@code done}, {@code refused} or {@code failed}. */
+        /** How the call ended: {@code done}, {@code refused} or {@code failed}. */
         String outcome();
 
         /** How long the call took. */
@@ -49,16 +49,16 @@ public interface SagaEvent extends CoordEvent {
         String error();
     }
 
-    /** This process continues a saga whose owner died or could not store its progress. */
+    /** This process has taken over a saga from another process, which died or could not store the saga's progress. */
     interface TakenOver extends SagaEvent {}
 
     /**
-     * The open sagas were counted. This event concerns no single saga, so it is no {@link SagaEvent}. Each process counts
-     * after every tenth poll, and less often while very many sagas are open. The numbers cover all processes, so do not
-     * add them up.
+     * The open sagas were counted. This event concerns no single saga, so it is no {@link SagaEvent}. Each process
+     * counts once in ten poll intervals, and less often while very many sagas are open. The numbers cover all
+     * processes, so do not add them up.
      */
     interface Counted extends CoordEvent {
-        /** As {@link SagaAdmin#versions}. */
+        /** The numbers of open sagas for each name and version, as {@link SagaAdmin#versions} returns them. */
         List<SagaAdmin.Version> versions();
     }
 }

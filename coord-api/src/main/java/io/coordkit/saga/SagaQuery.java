@@ -44,7 +44,10 @@ public final class SagaQuery {
         return all().inStates(SagaState.RUNNING, SagaState.COMPENSATING);
     }
 
-    /** Selects the sagas that wait for an operator. A finished one does so if a settled call has succeeded late. */
+    /**
+     * Selects the sagas that wait for an operator. This can include a finished saga, if one of its calls succeeded
+     * after an operator had settled that call.
+     */
     public static SagaQuery needingAttention() {
         return new SagaQuery(all().states, true, null, Duration.ZERO, "", DEFAULT_LIMIT);
     }
@@ -71,7 +74,10 @@ public final class SagaQuery {
         return new SagaQuery(states, onlyAttention, name, age, after, limit);
     }
 
-    /** Returns this query for the page that begins at {@link SagaAdmin.Page#next}; empty for the first page. */
+    /**
+     * Returns this query for a later page. Pass {@link SagaAdmin.Page#next} of the previous page, or an empty string
+     * for the first page.
+     */
     public SagaQuery after(String next) {
         return new SagaQuery(states, onlyAttention, name, minAge, next, limit);
     }
@@ -99,7 +105,7 @@ public final class SagaQuery {
         return Optional.ofNullable(name);
     }
 
-    /** The least age. */
+    /** The minimum time since the start of a selected saga; see {@link #olderThan}. */
     public Duration minAge() {
         return minAge;
     }

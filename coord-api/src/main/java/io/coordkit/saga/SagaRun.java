@@ -31,16 +31,19 @@ public interface SagaRun {
     /**
      * Returns the stored result of a step, also after its compensation. Empty if the step has stored none.
      *
-     * @throws IllegalStateException if the step belongs to another version than this saga, unless the saga's own
-     *     version is registered and reads the same value
+     * @throws IllegalStateException if the given step could misread the stored result, because it belongs to another
+     *     version of the definition. Such a step is accepted only if the saga's own version is registered too, and both
+     *     versions read the same value
      */
     <R> Optional<R> result(SagaStep<?, R> step);
 
     /**
      * Aborts the saga, unless it has reached a step that cannot be undone. Does not wait for the compensations.
      *
-     * <p>A local step locks its saga's row after a takeover, and from a call of a stored procedure on. This method, and
-     * another takeover, then wait until the step's transaction has ended.
+     * <p>This method usually does not wait for a running step. It does wait if a local step has locked the saga's row,
+     * until that step's transaction ends. A local step locks the row in two cases: its process has taken the saga over
+     * from another one, or the step has called a stored procedure. A process that wants to take the saga over then
+     * waits too.
      *
      * @param reason 1 to 300 characters
      * @return true if the saga has aborted, by this call or earlier; false if it is too late
@@ -53,7 +56,8 @@ public interface SagaRun {
      *
      * @param step the name of the sleep or of the signal
      * @throws IllegalArgumentException if the saga has no such step
-     * @throws IllegalStateException if the saga does not come to wait there, for example because the signal has come
+     * @throws IllegalStateException if the saga does not wait at that step within 30 s, for example because the signal
+     *     has already come
      */
     default void endWait(String step) throws InterruptedException {
         throw new UnsupportedOperationException("These sagas cannot wait");

@@ -24,11 +24,11 @@ public final class SagaSignal<V> {
     }
 
     /**
-     * Returns a signal.
+     * Creates the description of a signal. Keep it in a constant that the saga and the sender share.
      *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores. It is also the name of the step
-     * @param codec equal values must give equal bytes, because a repeated signal is recognized by its value. So leave
-     *     out what differs at each delivery, such as the time of arrival
+     * @param codec converts the value to bytes. Equal values must give equal bytes, because a repeated signal is
+     *     recognized by its value. So leave out what differs at each delivery, such as the time of arrival
      */
     public static <V> SagaSignal<V> named(String name, Codec<V> codec) {
         return new SagaSignal<>(name, codec);

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The state of a saga. Compare it with the constants of this class. Later versions may add states. */
 public final class SagaState {
-    /** The saga goes forward. */
+    /** The saga is running its steps, and has not aborted. */
     public static final SagaState RUNNING = new SagaState("RUNNING", false);
 
     /** The saga has aborted, and its steps are being undone. */

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A <b>local</b> step writes to the database of the sagas. Its writes commit together with the saga's progress,
  *       so they take effect once. Its code may run several times, and must have no other effects.
- *   <li>A <b>remote</b> step calls a guarded participant in another service, which has the action and the compensation.
+ *   <li>A <b>remote</b> step calls a Coordkit participant in another service. That participant contains the action and
+ *       the compensation, and recognises repeated calls.
  *   <li>An <b>outside</b> step calls any other service, with an idempotency key. Its code may run several times, also in
  *       several processes at once. Give each call a time limit.
  *   <li>A <b>signal</b> step waits for a value from the application, and a <b>sleep</b> waits for a time. A saga that
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An action refuses by throwing a {@link RefusedException} with a business reason. After any other exception, it is
  * repeated. A compensation cannot refuse, and is repeated after every exception. A name has 1 to 64 ASCII letters,
- * digits, dots, hyphens and underscores. A result may take 1 MiB. The code must be thread-safe.
+ * digits, dots, hyphens and underscores. A result can have up to 1 MiB. The code must be thread-safe.
  *
  * @param <I> the type of the saga's input
  * @param <R> the type of the result; {@code Void} if there is none
@@ -78,7 +79,7 @@ public final class SagaStep<I, R> {
         return new SagaStep<>(name, result, new StepCode.Local<>(action, compensation));
     }
 
-    /** Returns a local step with a result, which cannot be undone. */
+    /** Returns a local step with a result. The step has no compensation, so it cannot be undone. */
     public static <I, R> SagaStep<I, R> local(String name, Codec<R> result, Action<Local, I, R> action) {
         return new SagaStep<>(name, result, new StepCode.Local<>(action, null));
     }
@@ -88,7 +89,7 @@ public final class SagaStep<I, R> {
         return new SagaStep<>(name, null, new StepCode.Local<>(asAction(action), asCompensation(compensation)));
     }
 
-    /** Returns a local step without a result, which cannot be undone. */
+    /** Returns a local step without a result. The step has no compensation, so it cannot be undone. */
     public static <I> SagaStep<I, Void> local(String name, Work<Local, I> action) {
         return new SagaStep<>(name, null, new StepCode.Local<>(asAction(action), null));
     }
@@ -114,7 +115,9 @@ public final class SagaStep<I, R> {
         return new SagaStep<>(name, result, new StepCode.Outside<>(guarantee, action, compensation));
     }
 
-    /** Returns a call to an outside service with a result, which cannot be undone. */
+    /**
+     * Returns a step that calls an outside service and has a result. It has no compensation, so it cannot be undone.
+     */
     public static <I, R> SagaStep<I, R> outside(
             String name, KeyGuarantee guarantee, Codec<R> result, Action<Outside, I, R> action) {
         return new SagaStep<>(name, result, new StepCode.Outside<>(guarantee, action, null));
@@ -127,7 +130,9 @@ public final class SagaStep<I, R> {
                 name, null, new StepCode.Outside<>(guarantee, asAction(action), asCompensation(compensation)));
     }
 
-    /** Returns a call to an outside service without a result, which cannot be undone. */
+    /**
+     * Returns a step that calls an outside service and has no result. It has no compensation, so it cannot be undone.
+     */
     public static <I> SagaStep<I, Void> outside(String name, KeyGuarantee guarantee, Work<Outside, I> action) {
         return new SagaStep<>(name, null, new StepCode.Outside<>(guarantee, asAction(action), null));
     }
@@ -136,13 +141,15 @@ public final class SagaStep<I, R> {
      * Returns a step that waits for a signal, whose value is the step's result. The signal may come before the saga has
      * reached the step.
      *
-     * <p>The timeout aborts the saga. But a step of {@link Saga#then} cannot abort, so its saga then needs attention, and
-     * still continues when the signal comes.
+     * <p>If the signal does not come within the timeout, the saga aborts. A step that was added by {@link Saga#then} is
+     * an exception, because its saga can no longer abort. That saga needs attention instead, and still continues if the
+     * signal comes later.
      *
      * @param timeout counts from the time at which the saga reaches the step; from 1 ms to 10 years
-     * @param compensation undoes what the signal stands for, if the saga has accepted it and aborts. It is local, so
-     *     let it write a message if it must call another service. It also runs if the saga never reached this step. The
-     *     results of earlier steps may be missing then, so put all that it needs into the input or the signal
+     * @param compensation runs if the saga accepts the signal and aborts later, for example to refund a payment. It
+     *     runs in a local transaction, so use the outbox if it must call another service. A signal can come early, so
+     *     the compensation may run although the saga never reached this step. Results of earlier steps may be missing
+     *     then. So put all data that it needs into the saga's input or the signal
      */
     public static <I, R> SagaStep<I, R> signal(
             SagaSignal<R> signal, Duration timeout, Compensation<Local, I, R> compensation) {
@@ -150,8 +157,9 @@ public final class SagaStep<I, R> {
     }
 
     /**
-     * Returns a step that waits for a signal which cannot be undone. While a deadline, a cancellation or another step can
-     * still abort the saga, the signal is {@link SignalOutcome#TOO_EARLY}.
+     * Returns a step that waits for a signal, and has no compensation. The saga could not undo such a signal after an
+     * abort. So it does not accept the signal while a deadline, a cancellation or another step can still abort the
+     * saga. The sender then gets {@link SignalOutcome#TOO_EARLY}, and must send the signal again later.
      *
      * @param timeout as for the step with a compensation
      */
@@ -177,8 +185,9 @@ public final class SagaStep<I, R> {
     /**
      * Returns a step that waits until the database's clock has reached a time. It needs no compensation.
      *
-     * @param time returns the end from the input and from earlier results. Its answer is stored when the saga reaches the
-     *     step. A time in the past ends the step at once. A time after the year 9999 is a failure of the step
+     * @param time computes the end of the sleep from the input and from earlier results. Its answer is stored when the
+     *     saga reaches the step. A time in the past ends the step at once. A time after the year 9999 is a failure of
+     *     the step
      */
     public static <I> SagaStep<I, Void> sleepUntil(String name, BiFunction<SagaContext, I, Instant> time) {
         return new SagaStep<>(name, null, new StepCode.SleepUntil<>(Objects.requireNonNull(time, "time")));

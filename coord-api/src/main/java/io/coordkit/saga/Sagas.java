@@ -8,10 +8,10 @@ import java.util.Optional;
  * Starts and runs sagas. All processes on one database share the work: if one dies, another one continues its sagas.
  * The module {@code txn-saga} implements this interface, and {@code docs/guides/sagas.md} describes it. Thread-safe.
  *
- * <p>A saga's id has 1 to 64 printable ASCII characters without spaces. A start with the id of a stored saga starts
- * nothing, and returns that saga. If its name or its input differs, the start throws an
- * {@link IllegalArgumentException}. Inputs are compared with the codec of the stored saga's version. An id becomes free
- * when the retention of its finished saga is over.
+ * <p>A saga's id has 1 to 64 printable ASCII characters without spaces. It is safe to repeat a start. If a saga with
+ * the id is already stored, {@code start} returns that saga, and starts no second one. But if the stored saga has
+ * another name or input, {@code start} throws an {@link IllegalArgumentException}. Inputs are compared with the codec
+ * of the stored saga's version. An id can be used again when its saga has finished and its retention is over.
  *
  * <p>The methods throw an {@link IllegalStateException} after {@link #close}, or for a definition that is not
  * registered. If they throw a {@link io.coordkit.BackendUnreachableException}, repeat the call with the same arguments.
@@ -25,8 +25,8 @@ public interface Sagas extends AutoCloseable {
      * @return this object
      * @throws IllegalArgumentException if a definition has no steps, or another one has the same name and version
      * @throws io.coordkit.ConfigurationException if a remote step needs a participant that is not configured, or if a
-     *     service with another name runs the saga on the same tables; see {@code coordkit.sagas.other-services}. Also if a
-     *     step waits, and the table {@code coordkit_saga_wait} cannot be used
+     *     service with another name runs the saga on the same tables; see {@code coordkit.sagas.other-services}. Also
+     *     if a definition has a signal step or a sleep, and the table {@code coordkit_saga_wait} cannot be used
      */
     Sagas register(Saga<?>... definitions);
 
@@ -36,7 +36,8 @@ public interface Sagas extends AutoCloseable {
     /**
      * Stores a saga in the caller's transaction. The saga runs if, and only if, that transaction commits.
      *
-     * <p>A duplicate start can lock the first saga's row. That saga then waits until the caller's transaction ends.
+     * <p>If a saga with this id already exists, this call can lock its row. That saga then cannot continue until the
+     * caller's transaction ends.
      *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @throws IllegalStateException if the connection has auto-commit, or leads to another database
@@ -55,22 +56,26 @@ public interface Sagas extends AutoCloseable {
     <I> SagaRun startInTransaction(Saga<I> definition, String id, I input);
 
     /**
-     * Sends a signal to a saga, and commits it at once. The saga's definition need not be registered. If the call fails,
-     * repeat it: a signal that was stored is then {@link SignalOutcome#REPEATED}.
+     * Sends a signal to a saga, and commits it at once. The saga's definition need not be registered. If the call
+     * fails, repeat it: if the first call did store the signal, the second one returns {@link SignalOutcome#REPEATED}.
      *
-     * @throws IllegalArgumentException if the saga has no step for this signal, if the value is larger than {@link
-     *     SagaSignal#MAX_BYTES}, or if the registered step cannot read the value. Nothing is stored then. Without the
-     *     definition, an unreadable value is accepted, and its saga needs attention
-     * @throws IllegalStateException if the saga holds an unequal value for this signal that an operator has typed, or
-     *     that has another format. The signal may still be a repeat, so a person must compare the two
+     * @throws IllegalArgumentException if the saga has no step for this signal, if the value is larger than
+     *     {@link SagaSignal#MAX_BYTES}, or if the registered step cannot read the value. Nothing is stored then. If
+     *     this process has not registered the definition, it cannot check the value. It then accepts an unreadable
+     *     value, and the saga needs attention later
+     * @throws IllegalStateException if the saga already has this signal with another value, and Coordkit cannot tell
+     *     whether both mean the same event. This is so if an operator has typed the stored value, or if that value has
+     *     another format. A person must then compare the two values
      */
     default <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value) {
         throw new UnsupportedOperationException("These sagas have no signals");
     }
 
     /**
-     * Sends a signal in the caller's transaction. The outcome holds if, and only if, that transaction commits. Until it
-     * ends, the timeout, the compensations and other senders of this signal wait. A running step does not.
+     * Sends a signal in the caller's transaction. The returned outcome is valid only if that transaction commits.
+     *
+     * <p>Keep the transaction short. The signal's timeout, the saga's compensations and other senders of the same
+     * signal all wait until it ends. A step that is running does not wait.
      *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @throws IllegalArgumentException as {@link #signal(String, SagaSignal, Object)}

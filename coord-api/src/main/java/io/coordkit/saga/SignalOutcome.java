@@ -3,7 +3,7 @@ package io.coordkit.saga;
 /**
  * What has happened to a signal. Compare it with the constants of this class. Later versions may add outcomes.
  *
- * <p>For a payment, the sender has three cases:
+ * <p>Suppose that the signal reports a payment. The sender must then handle three cases:
  *
  * <ul>
  *   <li>{@link #isTaken}: the saga uses the payment, or compensates it. Do nothing.
@@ -25,12 +25,16 @@ public final class SignalOutcome {
     /** The saga has aborted without this signal, for example at the timeout. Or an operator has abandoned the saga. */
     public static final SignalOutcome TOO_LATE = new SignalOutcome("TOO_LATE", false, true);
 
-    /** The step has no compensation, and the saga can still abort. An accepted signal could be lost then. */
+    /**
+     * The signal was not stored, so send it again later. Its step has no compensation, and the saga can still abort. If
+     * the saga accepted the signal now, it could not undo the signal after an abort.
+     */
     public static final SignalOutcome TOO_EARLY = new SignalOutcome("TOO_EARLY", false, false);
 
     /**
-     * The sender's transaction sees no saga with this id. Its start may not have committed yet. Or its retention is over,
-     * and it may have taken an earlier copy of the signal.
+     * No saga with this id is visible to the sender's transaction. Perhaps the transaction that starts the saga has not
+     * committed yet. Or the saga has finished, and was deleted after its retention. In the second case, the saga may
+     * have accepted the same signal earlier, so do not treat this outcome as a rejection.
      */
     public static final SignalOutcome NO_SUCH_SAGA = new SignalOutcome("NO_SUCH_SAGA", false, false);
 
@@ -49,12 +53,14 @@ public final class SignalOutcome {
         return name;
     }
 
-    /** True for {@link #ACCEPTED} and {@link #REPEATED}. */
+    /**
+     * Whether the saga has the signal, and will use or compensate it. True for {@link #ACCEPTED} and {@link #REPEATED}.
+     */
     public boolean isTaken() {
         return isTaken;
     }
 
-    /** True for {@link #DIFFERENT} and {@link #TOO_LATE}. */
+    /** Whether the saga will never take this signal. True for {@link #DIFFERENT} and {@link #TOO_LATE}. */
     public boolean isRejected() {
         return isRejected;
     }

@@ -44,8 +44,8 @@ public enum DatabaseKind {
     }
 
     /**
-     * Returns the end of a locking query that skips rows which other transactions have locked. Empty for H2, which
-     * supports this only since 2.2.220.
+     * Returns the clause to append to a locking query, so that the query skips rows which other transactions have
+     * locked. Empty for H2, which supports this only since 2.2.220.
      */
     public String skipLocked() {
         return Dialect.of(this).skipLocked();

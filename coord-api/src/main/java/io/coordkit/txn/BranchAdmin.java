@@ -4,15 +4,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets operators see and end the open branches of Try-Confirm-Cancel participants. It works on the participants'
- * database, also while they are down. See {@code docs/production/runbook.md}. Applications should not implement this interface.
+ * Lets operators see and end the open branches of Try-Confirm-Cancel participants. A branch is one participant's part
+ * of a transaction. This interface works directly on the participants' database, so they need not be running. See
+ * {@code docs/production/runbook.md}. Applications should not implement this interface.
  *
- * <p>To end a call, first {@link #stop} it unless it is stopped. Then check its effect, and {@link #settle} it. If the
- * transaction needs attention, {@link TxnAdmin#retry} that afterwards. No action contradicts a decision.
+ * <p>Suppose that a confirm fails again and again, and you want to do its work by hand. First {@link #stop} the call,
+ * unless it is stopped already. Then check whether it took effect, do the missing work, and report the outcome with
+ * {@link #settle}. If the transaction needs attention, finally call {@link TxnAdmin#retry}. None of these actions can
+ * change the decision to commit or abort.
  *
- * <p>Each action takes the {@link BranchDetails#revision} at which the operator looked, a name of 1 to 100 characters,
- * and a reason of 1 to 300. The branch keeps the name and the reason. An action returns false if the branch has changed
- * or is not stored. It throws an {@link IllegalStateException} if it does not fit the branch. Thread-safe.
+ * <p>Each action takes the {@link BranchDetails#revision} that the operator saw. It returns false if the branch has
+ * changed since then, or is not stored. It throws an {@link IllegalStateException} if the branch's state does not allow
+ * the action. The branch stores the operator's name ({@code who}, 1 to 100 characters) and reason ({@code why}, 1 to
+ * 300 characters). Thread-safe.
  */
 public interface BranchAdmin {
     /** Whether these branches call an outside service. */
@@ -32,25 +36,40 @@ public interface BranchAdmin {
     /** Returns one branch, also if it has ended; empty if it is not stored. */
     Optional<BranchDetails> show(String id);
 
-    /** Ends the repeats of the branch's call. An outside call that has begun may still take effect. */
+    /**
+     * Stops repeating the branch's current call, so that an operator can check it. A call to an outside service that
+     * has already begun may still take effect.
+     */
     boolean stop(String id, String revision, String who, String why);
 
-    /** Lets a stopped call be repeated with its old key. If you have changed anything by hand, settle it instead. */
+    /**
+     * Lets a stopped call be repeated, with the same idempotency key as before. If you have done or undone any of its
+     * work by hand, use {@code settle} instead.
+     */
     boolean retry(String id, String revision, String who, String why);
 
     /**
-     * Says what has happened to the stopped {@link BranchDetails#call}.
+     * Tells Coordkit whether the stopped {@link BranchDetails#call} took effect. What follows depends on the call:
      *
-     * @param tookEffect if true, a try counts as successful, and a confirm or a cancel ends the branch. If false, a try
-     *     ends the branch as cancelled, and a confirm or a cancel is repeated with a new key
-     * @throws IllegalArgumentException if a try took effect, and this admin's participant needs its result
+     * <ul>
+     *   <li>A try that took effect counts as successful. A try without effect ends the branch as cancelled.
+     *   <li>A confirm or cancel that took effect ends the branch. Without effect, it is repeated, and an outside
+     *       service gets a new idempotency key.
+     * </ul>
+     *
+     * @param tookEffect true if the call took effect, or its work was done by hand
+     * @throws IllegalArgumentException if {@code tookEffect} is true for a try whose result the participant needs. Use
+     *     the method with a {@code result} then
      */
     boolean settle(String id, String revision, boolean tookEffect, String who, String why);
 
     /**
-     * Says that the stopped try took effect. The result is read strictly; see {@code docs/reference/values.md}. An admin
-     * without a participant cannot do that, so the participant checks the result at its next call. After a refusal
-     * there, the branch needs attention again.
+     * Tells Coordkit that the stopped try took effect, and supplies its result. For example, the authorisation of a
+     * payment got no answer, and you have found its id at the provider.
+     *
+     * <p>The result must match the participant's format exactly; see {@code docs/reference/values.md}. This check needs
+     * the participant's codec, which a tool such as {@code coordctl} does not have. In that case, the participant makes
+     * the check at its next call. If it refuses the result, the branch needs attention again.
      *
      * @param result what the try should have returned, as its codec writes it; at most 1 MiB
      * @throws IllegalArgumentException if the result is too large or refused

@@ -29,33 +29,48 @@ public interface BranchDetails {
     /** The call that is being repeated or is stopped; empty if there is none. */
     Optional<Operation> call();
 
-    /** Changes with everything that could make an operator's check wrong. A failed repeat does not change it. */
+    /**
+     * Identifies the state that these details show. Pass it to the methods of {@link BranchAdmin}, which do nothing if
+     * the branch has changed in the meantime. Another failed attempt of the same call does not count as a change.
+     */
     String revision();
 
     /** Why the branch needs attention; empty if it needs none. */
     String problem();
 
-    /** What an operator should do, as sentences that end with their commands. */
+    /** Advice for an operator. Each entry says what to do, and ends with the command for it if there is one. */
     List<String> advice();
 
-    /** Why the last repeat of the confirm or the cancel has failed, or a settled result was refused; or empty. */
+    /**
+     * The last error of this branch; empty if there is none. It says why the last repeat of the confirm or cancel
+     * failed, or why a result that an operator entered was refused.
+     */
     String lastError();
 
-    /** The idempotency keys that the outside service may have got, by names such as {@code try}. */
+    /**
+     * The idempotency keys that may have been sent to the outside service, so that an operator can look the calls up
+     * there. Each entry maps the name of a call, such as {@code try}, to its key.
+     */
     Map<String, String> keys();
 
-    /** The last 20 actions of operators and late successes, one line for each, oldest first. */
+    /**
+     * The last 20 events of this branch, one line for each, oldest first. An event is an action of an operator, or a
+     * call that succeeded after an operator had settled it.
+     */
     List<String> history();
 
-    /** Whether {@link BranchAdmin#stop} fits the branch. */
+    /** Whether the branch's current state allows {@link BranchAdmin#stop}. */
     boolean canStop();
 
-    /** Whether {@link BranchAdmin#retry} fits the branch. */
+    /** Whether the branch's current state allows {@link BranchAdmin#retry}. */
     boolean canRetry();
 
-    /** Whether the call can be settled in this way. */
+    /** Whether {@link BranchAdmin} can settle the branch's call with the given value of {@code tookEffect}. */
     boolean canSettle(boolean tookEffect);
 
-    /** Whether settling the call accepts a result. That holds only for a try whose answer is not stored. */
+    /**
+     * Whether an operator can supply a result when settling the call. This is so only for a try whose answer is not
+     * stored.
+     */
     boolean takesResult();
 }

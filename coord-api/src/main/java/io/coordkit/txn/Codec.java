@@ -10,7 +10,8 @@ import java.util.function.Function;
  * its request, and refuses a call with other bytes. The bytes stay in databases until the transaction is finished. So
  * a new version of the application must still read what the last one wrote.
  *
- * <p>Results and the inputs of sagas are read back before they are stored, and refused if that fails.
+ * <p>Before Coordkit stores a result or the input of a saga, it checks that the codec can read the bytes back. If that
+ * fails, the value is refused.
  *
  * <p>The module {@code coord-codecs} has codecs for protobuf and Jackson.
  *

@@ -4,12 +4,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The caller's own writes in the database that contains the coordinator's log. These writes and the decision about the
- * transaction are committed together, or the writes are rolled back.
+ * The caller's own writes in the database that contains the coordinator's log. For example, a shop inserts its order
+ * row here. These writes commit in the same database transaction as the decision to commit. So the order exists only if
+ * the distributed transaction is committed.
  *
- * <p>The work runs on the caller's thread, with its tenant, user and trace, but in a transaction of its own. It is refused
- * if the data source leads the caller to another database than the log's. It runs on a thread of the coordinator if the log
- * is in files of embedded H2, or if {@code own-writes-as-caller} is false. See {@code docs/reference/your-code.md}.
+ * <p>The work runs on the caller's thread, with its tenant, user and trace, but in a transaction of its own. If a
+ * routing data source gives this thread a connection to another database than the log's, the transaction is aborted.
+ *
+ * <p>In some cases, the work runs on a thread of the coordinator instead, without the caller's tenant and user.
+ * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}. See
+ * {@code docs/reference/your-code.md}.
  *
  * <p>A statement is cancelled if it takes one minute. If the log's data source has a time limit of its own,
  * that limit applies instead. On MySQL, this is {@code socketTimeout} in the URL.

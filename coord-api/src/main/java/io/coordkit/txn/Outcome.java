@@ -60,11 +60,16 @@ public sealed interface Outcome<T> {
      * either committed or aborted, and all its branches will follow that decision. Ask {@link TxnService#outcome}
      * later.
      *
-     * <p>A run that uses {@link TccTransaction#call} can also have this outcome if an earlier run has committed the gid.
-     * This happens if it fails, or calls a branch that the commit lacks. This run then has no value to return.
+     * <p>Two more cases have this outcome. In both, the gid was already committed before this run:
      *
-     * <p>Any run has this outcome if other work has committed the gid: a transaction of another kind, or one that shares
-     * no participant with this run although both have branches. {@link TxnService#outcome} then describes that work.
+     * <ul>
+     *   <li>This run uses {@link TccTransaction#call}, and it fails or calls a branch that the committed run did not
+     *       have. This run then has no value to return.
+     *   <li>The gid was used for other work. Coordkit notices this if one transaction is TCC and the other a two-phase
+     *       commit. It also notices if both have branches, but no participant in common.
+     * </ul>
+     *
+     * <p>In the second case, {@link TxnService#outcome} describes the other work, and not this run.
      */
     record Unknown<T>(String gid, Throwable cause) implements Outcome<T> {}
 }

@@ -1,8 +1,8 @@
 package io.coordkit.txn;
 
 /**
- * The business logic of a participant, for {@link io.coordkit.CoordkitSetup}. Do not implement this interface directly.
- * There are three kinds:
+ * The business logic of a participant, which you pass to {@link io.coordkit.CoordkitSetup} or define as a Spring bean.
+ * Do not implement this interface directly. There are three kinds:
  *
  * <ul>
  *   <li>{@code TccSteps}: try, confirm and cancel in your own database

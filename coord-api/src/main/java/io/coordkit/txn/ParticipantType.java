@@ -29,7 +29,7 @@ public final class ParticipantType<Q, R> {
     }
 
     /**
-     * Describes a participant whose try returns a result. Request and result may each take 1 MiB.
+     * Describes a participant whose try returns a result. Request and result can each have up to 1 MiB.
      *
      * @param name the name under which the coordinator knows the participant: 1 to 64 printable ASCII characters
      * @throws IllegalArgumentException if the name is malformed

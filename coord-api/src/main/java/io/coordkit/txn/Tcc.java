@@ -73,10 +73,9 @@ public interface Tcc extends TxnService {
          * <p>If the work fails, its writes are rolled back and the transaction is aborted. This method then throws the
          * exception of the work. A checked exception is thrown as the cause of a {@link TxnException}.
          *
-         * <p>The work runs on the caller's thread; {@link LocalWork} names the exceptions.
-         * If the database rolls the work back because of another
-         * transaction, the work runs again. It does not run if a participant refused the try, or if the gid was decided
-         * before.
+         * <p>The work usually runs on the caller's thread; see {@link LocalWork} for the other cases. If the database
+         * rolls the work back because of another transaction, the work runs again. It does not run if a participant
+         * refused the try, or if the gid was decided before.
          *
          * @throws IllegalStateException if the coordinator's log is not in a database. Also if this method is called
          *     inside the body of another transaction, because that outer transaction is decided later
@@ -88,10 +87,10 @@ public interface Tcc extends TxnService {
      * The body of a transaction, which adds its branches. If the body throws an exception, {@code run} throws the same
      * exception, and the enlisted branches are not tried.
      *
-     * <p>If the body has used {@link TccTransaction#call} before, the transaction is aborted first, and these branches
-     * are cancelled. {@code run} returns {@link Outcome.Aborted} for a {@link TryFailedException}, and throws other
-     * exceptions. It returns {@link Outcome.Unknown} if the log does not confirm the abort, or if an earlier run has
-     * committed the gid.
+     * <p>The body may throw after it has already run some tries through {@link TccTransaction#call}. The transaction is
+     * then aborted, and these branches are cancelled. If the exception is a {@link TryFailedException}, {@code run}
+     * returns {@link Outcome.Aborted}. It throws any other exception. But if the log does not confirm the abort, or an
+     * earlier run has committed the gid, {@code run} returns {@link Outcome.Unknown}.
      */
     @FunctionalInterface
     interface TccBody<T> {

@@ -3,8 +3,9 @@ package io.coordkit.txn;
 /**
  * Lets the body of a transaction add branches. Cannot be used after the body has returned.
  *
- * <p>Thread-safe: calls from several threads run one after the other, and each gets its own result. Their order decides
- * the branch ids. If a gid runs again with another order, that run cannot get the stored results.
+ * <p>Thread-safe: calls from several threads run one after the other, and each gets its own result. Branches are
+ * numbered in the order of these calls, and participants store their results under these numbers. So if you run a gid
+ * again, make the calls in the same order. Otherwise that run cannot get the stored results.
  */
 public interface TccTransaction {
 
@@ -42,7 +43,7 @@ public interface TccTransaction {
      * any exception, the run can no longer commit, even if the body catches the exception.
      *
      * @return the result; null if the participant's type has none
-     * @throws TryFailedException if the participant has refused, or has not answered by the deadline. Let it pass:
+     * @throws TryFailedException if the participant has refused, or has not answered by the deadline. Do not catch it:
      *     {@code run} then returns the outcome
      * @throws IllegalArgumentException if no participant of that name is registered, or the request is too large
      */

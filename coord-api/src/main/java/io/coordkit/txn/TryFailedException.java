@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the body of a transaction, because {@link TccTransaction#call} got no result. For example, the participant has
- * refused, or has not answered by the deadline. Let the exception pass: {@code run} catches it, and returns the
+ * refused, or has not answered by the deadline. Do not catch the exception: {@code run} catches it, and returns the
  * outcome. This run can no longer commit, even if the body catches the exception.
  */
 public final class TryFailedException extends TxnException {

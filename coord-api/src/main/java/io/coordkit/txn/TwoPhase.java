@@ -102,10 +102,10 @@ public interface TwoPhase extends TxnService {
          * <p>If the work fails, everything is rolled back. This method then throws the exception of the work. A checked
          * exception is thrown as the cause of a {@link TxnException}.
          *
-         * <p>The work runs on the caller's thread; {@link LocalWork} names the exceptions.
-         * If the database rolls the work back because of another
-         * transaction, the work runs again. It does not run if a branch did not prepare, or if the gid was decided
-         * before. The work must not need rows that the body has written, because those rows are locked.
+         * <p>The work usually runs on the caller's thread; see {@link LocalWork} for the other cases. If the database
+         * rolls the work back because of another transaction, the work runs again. It does not run if a branch did not
+         * prepare, or if the gid was decided before. The work must not need rows that the body has written, because
+         * those rows are locked.
          *
          * @throws IllegalStateException if the coordinator's log is not in a database. Also if this method is called
          *     inside the body of another transaction, because that outer transaction is decided later

@@ -52,9 +52,12 @@ public interface TxnAdmin {
      * {@link TxnStatus#note} then keeps the reason and the open branches. Participants that ask later are still told
      * the decision.
      *
-     * <p>So a participant that still has an open branch confirms or cancels it by itself, also after this call. To do that
-     * work by hand, stop and settle the branch with {@link BranchAdmin}, and then {@link #retry}. Open branches in this
-     * process are refused. Those of other processes cannot be seen from here.
+     * <p>This method does not stop the participants. A participant with an open branch still asks for the outcome, and
+     * then confirms or cancels. If you also did that work by hand, it would be done twice. For work by hand, stop and
+     * settle the branch with {@link BranchAdmin} instead, and then call {@link #retry}.
+     *
+     * <p>This method refuses to end a transaction while a TCC participant of this process has an open branch of it. It
+     * cannot make this check for participants in other processes.
      *
      * @param commit the outcome that the operator expects: true for a commit, false for an abort
      * @param reason who does this and why, 1 to 300 characters; the log keeps it

@@ -28,9 +28,10 @@ public interface TxnService extends AutoCloseable {
      *   <li>If the outcome of the run is {@link Outcome.Unknown}, this method waits for the decision in the log.
      * </ul>
      *
-     * <p><b>Across processes</b> and coordinators, only the log is shared. Until it has a decision, each of them may
-     * run its work, also at the same time or after a crash. All get the same decision, and each branch takes effect at
-     * most once. So every run must enlist the same branches, and its other effects must be safe to repeat.
+     * <p><b>Several processes</b> or coordinators do not share a run. Until the log has a decision, each of them may
+     * run its own {@code work}, also at the same time or after a crash. All get the same decision, and each branch
+     * takes effect at most once. So every run must enlist the same branches, and its other effects must be safe to
+     * repeat.
      *
      * <p>The default implementation shares no runs between callers. A wrapper of a service must forward this method.
      *
@@ -39,8 +40,9 @@ public interface TxnService extends AutoCloseable {
      * @param work runs the transaction with this gid on this service, on the caller's thread
      * @return {@link Outcome.Committed} or {@link Outcome.Aborted}. It has no value, because the log stores none
      * @throws OutcomeUnknownException if the wait ends without a decision. An interrupt ends the wait too, and the
-     *     thread stays interrupted. Call this method again later. It is also thrown if {@linkplain Outcome.Unknown other
-     *     work} has committed the gid. If {@code work} is skipped, this method notices other work only if one
+     *     thread stays interrupted. Call this method again later. The exception is also thrown if the gid was already
+     *     committed for {@linkplain Outcome.Unknown other work}. But if the log has that decision from the start,
+     *     {@code work} does not run, and the participants cannot be compared. The mistake is then noticed only if one
      *     transaction is TCC and the other a two-phase commit
      * @throws TxnException if the log cannot be read at first, for example a {@link LogUnavailableException}. The work of
      *     this caller has not run then

@@ -30,8 +30,9 @@ public interface WorkerRecords extends AutoCloseable {
      * {@code next} only if there is no record. Writes nothing if the store's clock is earlier than {@code readAt},
      * because this clock has then gone back since the record was read. A repeated call is safe and does nothing.
      *
-     * <p>If a store can lose records while it runs, it adds the time since {@code readAt} to the time of a record that
-     * it creates. Another owner may have used the number meanwhile. The new owner then begins after the stored time.
+     * <p>Some stores can lose records while they run. Then another generator may have used the number since the read,
+     * and its record may be gone again. So when such a store creates a record, it adds the time that has passed since
+     * {@code readAt} to the record's {@code reservedUntil}. The new owner uses only times after the stored one.
      *
      * @param window how long a number stays taken after its owner has died; needed by stores that track owners by their
      *     own sessions

@@ -20,16 +20,21 @@ public interface AdminBackend {
     /** Returns the state of a lock, or empty if nobody holds it. If several readers hold it, returns the first. */
     CompletionStage<Optional<LockStatus>> inspect(String name);
 
-    /** Returns one state for each holder of a lock, in the order of their requests. Only readers can be several. */
+    /**
+     * Returns one state for each holder of a lock, in the order of their requests. The list has several entries only
+     * for the readers of a read-write lock.
+     */
     default CompletionStage<List<LockStatus>> holders(String name) {
         return inspect(name).thenApply(status -> status.stream().toList());
     }
 
     /**
-     * Returns the same operations for the readers or the writers of read-write locks. They see only holders of this
-     * side, and list only locks that this side holds or waits for. {@link LockStatus#waiters} counts the waiters of
-     * both sides. Empty if the store does not support this. Only the object from {@link LockBackend#admin} gets this
-     * call.
+     * Returns the same operations for the readers or the writers of read-write locks. These two groups are the sides of
+     * a lock. For example, the operations for readers see only readers as holders, and list only locks that readers
+     * hold or wait for. But {@link LockStatus#waiters} counts the waiters of both sides.
+     *
+     * <p>Empty if the store does not support this. Coordkit calls this method only on the object from
+     * {@link LockBackend#admin}.
      */
     default Optional<AdminBackend> side(ReadWriteBackend.Access access) {
         return Optional.empty();

@@ -23,9 +23,9 @@ public interface Candidacy {
      * after a failure. If the call fails with a {@link io.coordkit.ConfigurationException}, the client does not repeat
      * it, and all callers that wait get the error at once.
      *
-     * <p>The call always carries the TTL with which the request was created, and never a time from {@link #keepFor}.
-     * So a duplicate that arrives after the release blocks the lock for one TTL at most. A duplicate that arrives after
-     * {@code keepFor} never makes the lock end earlier.
+     * <p>The network may deliver a duplicate of this call late. So always send the TTL with which the request was
+     * created, and never a time from {@link #keepFor}. A duplicate that arrives after the release then blocks the lock
+     * for one TTL at most. A duplicate that arrives after {@code keepFor} must not make the lock end earlier.
      */
     CompletionStage<Answer> request();
 
@@ -38,9 +38,12 @@ public interface Candidacy {
     }
 
     /**
-     * Returns whether the latest answer was {@link Answer.Pending} because of another client. If this is not certain,
-     * returns false. The client then repeats the request when its last release is acknowledged, because the store may
-     * have carried out the request before that release. Must not block.
+     * Returns true if the latest answer was {@link Answer.Pending}, and another client was certainly the reason. Must
+     * not block.
+     *
+     * <p>A client may release a lock and request it again at once. If the request reaches the store before the release,
+     * the lock is busy only because of this client itself. Return false whenever that may be the case. The client then
+     * repeats the request as soon as its release is acknowledged.
      */
     default boolean isBehindOthers() {
         return false;
@@ -59,11 +62,15 @@ public interface Candidacy {
      * shorter. It counts from now. The store then keeps the lock without renewals, even if this client is closed or its
      * process dies. The lock ends earlier only if {@link #abandon} is called, or if this method is called again.
      *
-     * <p>The call names the grant of the latest {@link Answer.Granted}, and has no effect on any other grant. It never
-     * takes a free lock. After the store has acknowledged it, no earlier call of this method has any effect, and
-     * neither has a duplicate of this one. To achieve this, number the calls, and let the store ignore all that are not
-     * newer than the last one that it has carried out. After a failure, the client may call this method again, or
-     * {@link #request}, or {@link #abandon}. All three must work whether or not the failed call has taken effect.
+     * <p>The call applies only to the grant of the latest {@link Answer.Granted}. It never changes another grant, and
+     * never takes a free lock.
+     *
+     * <p>Calls can arrive late or twice. For example, a delayed call for 1 s must not shorten a lock that a newer call
+     * has set to 1 hour. So once the store has acknowledged a call, it must ignore all earlier calls, and duplicates of
+     * that call. To achieve this, number the calls, and let the store remember the last number that it has carried out.
+     *
+     * <p>After a failure, the client may call this method again, or {@link #request}, or {@link #abandon}. All three
+     * must work whether or not the failed call has taken effect.
      *
      * <p>Backends that do not override this method have no leases; see {@link io.coordkit.lock.Mutex#withLease}.
      */
@@ -73,8 +80,9 @@ public interface Candidacy {
     }
 
     /**
-     * Asks whether this request has lost the mutex for which it has a lease, and changes nothing in the store. The
-     * client calls this method instead of renewals, and as often. It may do so during any other call of this request.
+     * Asks the store whether a lock with a lease was lost, and changes nothing. Such a lock is never renewed, so no
+     * renewal can report its loss. The client calls this method instead, after each third of the TTL. The call may
+     * overlap with any other call of this request.
      *
      * <p>The result is the reason for the loss, as in {@link Renewal.Gone}, or empty if the request still has the lock.
      * After {@link AdminBackend#revoke}, it contains the operator's reason. Report a loss only if the store has

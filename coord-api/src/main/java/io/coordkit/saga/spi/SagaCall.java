@@ -49,7 +49,8 @@ public final class SagaCall {
     }
 
     /**
-     * Returns a call without a request, as a compensation needs it. For an action, add {@link #withRequest}.
+     * Creates a call without a request, which is enough for a compensation. For an action, also call
+     * {@link #withRequest}.
      *
      * @throws IllegalArgumentException unless each text is 1 to 64 printable ASCII characters without spaces
      */
@@ -120,14 +121,20 @@ public final class SagaCall {
     }
 
     /**
-     * The time of sending. The sender reads its clock first, and then checks that it still owns the saga. So a call of a
-     * sender that was paused is always old.
+     * The time at which the call was sent, by which a participant can recognise very late calls.
+     *
+     * <p>A sender may be paused for a long time, while another process takes its saga over. So the sender first reads
+     * its clock, and then checks that it still owns the saga. A call that it sends after such a pause thus has the old
+     * time from before the pause.
      */
     public Instant sentAt() {
         return sentAt;
     }
 
-    /** The request of an action. It has zero bytes in a compensation, because the participant has stored it. */
+    /**
+     * The request of an action. In a compensation, it has zero bytes, because the participant has stored the request of
+     * the action.
+     */
     public Payload request() {
         return request;
     }
@@ -141,17 +148,20 @@ public final class SagaCall {
     }
 
     /**
-     * Whether an earlier attempt of this call has failed. By this hint, a participant finds a call that kills its
-     * process. A call without it can be a duplicate too.
+     * Whether an earlier attempt of this call has failed. A participant uses this hint to detect a call that crashes
+     * its process again and again. False does not prove that the call is new.
      */
     public boolean isRepeat() {
         return repeat;
     }
 
     /**
-     * Whether this is a compensation whose action the participant has answered as done. If the participant has no record
-     * of that action, the record is lost, for example after a move to another database. False says nothing about the
-     * action.
+     * Whether this call is a compensation, and the participant has earlier reported the action as done. If this is
+     * false, the action may or may not have taken effect.
+     *
+     * <p>A participant that has no record of an action usually has nothing to undo. But if this value is true, the
+     * participant has lost its record, for example in a move to another database. It must then refuse the compensation;
+     * see {@link SagaEndpoint#compensate}.
      */
     public boolean isActionDone() {
         return actionDone;

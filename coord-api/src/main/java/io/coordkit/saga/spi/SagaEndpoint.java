@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 public interface SagaEndpoint extends AutoCloseable {
 
     /**
-     * Runs the action of a step, at most once. A repeated call gets the first answer, with the same result. A
-     * participant whose type has no result answers done without one.
+     * Runs the action of a step, at most once. A repeated call gets the first answer, with the same result. If the
+     * participant's type has no result, a success is answered as "done" without a result.
      *
      * <p>A refusal with the code {@link BranchReply.Code#BUSINESS} is final: the step has not taken effect, and never
      * will, unless the call {@link SagaCall#isForwardOnly}. A refusal with another code says only that this call has
@@ -34,9 +34,9 @@ public interface SagaEndpoint extends AutoCloseable {
     CompletionStage<BranchReply> compensate(SagaCall call);
 
     /**
-     * Tells the participant that these runs have ended, so that it can delete its rows some time later. Call this only
-     * after the end is durable, for each participant that a run may have called. Repeat it until it is done. Unknown
-     * runs are no error.
+     * Tells the participant that these sagas, named by their run ids, have ended, so that it can delete its rows some
+     * time later. Call this only after the end is durable, for each participant that a run may have called. Repeat it
+     * until it is done. Unknown runs are no error.
      *
      * @param participant the name under which the sagas know the participant
      * @param runs 1 to {@link SagaCall#MAX_FORGOTTEN} values of {@link SagaCall#run}

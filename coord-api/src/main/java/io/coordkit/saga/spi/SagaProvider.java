@@ -9,7 +9,7 @@ import io.coordkit.saga.Sagas;
 public interface SagaProvider {
 
     /**
-     * Returns sagas without definitions.
+     * Opens the object that runs sagas. No definitions are registered yet.
      *
      * @throws io.coordkit.ConfigurationException if a setting is missing or malformed
      */

@@ -38,7 +38,10 @@ public sealed interface BranchReply {
          */
         private static final char BUSINESS_CODE = '\u001f';
 
-        /** Takes a reason that is null as empty, because an exception would turn the refusal into an unknown answer. */
+        /**
+         * Creates a refusal, and replaces a null reason by an empty one. An exception at this point would make the
+         * coordinator see a failed call instead of a refusal.
+         */
         public Refused {
             reason = Objects.requireNonNullElse(reason, "");
         }
@@ -60,8 +63,8 @@ public sealed interface BranchReply {
         /**
          * Returns a copy of this refusal with that business code.
          *
-         * @param newCode 1 to 23 ASCII letters, digits, hyphens and underscores; empty for none. Any other code is left
-         *     out with a warning, because the refusal must stand
+         * @param newCode 1 to 23 ASCII letters, digits, hyphens and underscores; empty for none. A malformed code is
+         *     dropped with a warning. It causes no exception, so the refusal still reaches the coordinator
          */
         public Refused withBusinessCode(@Nullable String newCode) {
             String given = Objects.requireNonNullElse(newCode, "");
@@ -109,9 +112,13 @@ public sealed interface BranchReply {
         /** An earlier call with the same gid and branch id had another payload, participant or log. */
         PAYLOAD_MISMATCH,
         /**
-         * The branch has already ended without the coordinator, and contrary to its decision. Or a stored procedure may
-         * have committed only a part of the branch. Or a participant of sagas has lost the record of an action that it
-         * must undo. An operator must check the data.
+         * The participant's data may contradict the decision, so an operator must check it. There are three causes:
+         *
+         * <ul>
+         *   <li>The branch has already ended without the coordinator, and against its decision.
+         *   <li>A stored procedure may have committed only a part of the branch's work.
+         *   <li>A participant of sagas has lost the record of an action that it must undo.
+         * </ul>
          */
         HEURISTIC,
         /**

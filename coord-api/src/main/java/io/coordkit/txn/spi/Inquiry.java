@@ -6,9 +6,12 @@ import java.util.regex.Pattern;
 /**
  * A participant's question to the log: must a reserved branch be confirmed or cancelled? Immutable.
  *
- * <p>A gid that runs again can commit other work under the same branch id. So an inquiry should also have the
- * {@link #participant} and the {@link #payloadHash} of the try. They are not components of the record. An inquiry that
- * you create from the three components lacks them, but is equal to this one.
+ * <p>Suppose that branch 1 reserves two seats, and the coordinator crashes. The same gid runs again, and commits with a
+ * branch 1 at another participant. The two seats must not be confirmed then. So an inquiry should also carry the
+ * {@link #participant} and the {@link #payloadHash} of its try; see {@link #about}.
+ *
+ * <p>These two values are not components of the record. An inquiry that you create from the three components lacks
+ * them, but is equal to this one.
  *
  * @param origin the coordinator and the log of the transaction, as the participant got them with the try
  */
@@ -44,8 +47,9 @@ public record Inquiry(String gid, String branch, TxnOrigin origin) {
     }
 
     /**
-     * Returns a copy of this inquiry that says which try it is about. If the commit has other values, the answer is to
-     * cancel. So pass an empty text for a value that is unknown.
+     * Returns a copy of this inquiry with the participant and the payload's hash of the try. The log compares them with
+     * the committed branch, and answers "cancel" if they differ. So never guess a value. Pass an empty string if it is
+     * unknown, and it is not compared.
      *
      * @param participant exactly as the coordinator sent it. A participant's own name may be another one
      * @param payloadHash 64 lower-case hexadecimal digits

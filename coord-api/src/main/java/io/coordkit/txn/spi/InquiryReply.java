@@ -35,8 +35,9 @@ public sealed interface InquiryReply {
     }
 
     /**
-     * Returns the answer about the branch with this id. Prefer {@link #to}, which also recognises a branch that another
-     * run of the gid has left under the same id.
+     * Returns the answer about the branch with this id. This method compares only the id. Prefer {@link #to}, which
+     * also compares the participant and the payload. So it does not confirm a different reservation that another run of
+     * the gid made under the same branch id.
      *
      * @param transaction the entry in the log
      */

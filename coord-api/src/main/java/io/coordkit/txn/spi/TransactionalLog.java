@@ -15,9 +15,9 @@ public interface TransactionalLog extends TxnLog {
      * effect. If the deadline has passed, the log writes an abort instead of the commit, and the work has no effect
      * either.
      *
-     * <p>In the database transaction, the work comes first and the decision last. The reason is that participants that
-     * ask for the outcome must wait from the time when the decision is written until it is committed. So they wait only
-     * for the commit, and not for the work.
+     * <p>In the database transaction, the work comes first and the decision last. A participant that asks for the
+     * outcome must wait while the decision is written but not yet committed. With this order, it waits only for the
+     * commit, and not for the work.
      *
      * @param commit a proposal to commit
      * @param work runs again if the database rolled it back because of another transaction
@@ -46,7 +46,11 @@ public interface TransactionalLog extends TxnLog {
     final class WorkFailedException extends TxnException {
         private static final long serialVersionUID = 1L;
 
-        /** @param cause the exception that the work threw */
+        /**
+         * @param cause Creates the exception for a transaction.
+         *
+         * @param cause the exception that the work threw
+         */
         public WorkFailedException(String gid, Exception cause) {
             super(Kind.REFUSED, "The local work of transaction '" + gid + "' failed: " + cause, cause);
         }

@@ -21,8 +21,8 @@ public final class TryReply {
     }
 
     /**
-     * Returns an answer without a result. This is a refusal, or the success of a try that ran before the participant
-     * stored results. The coordinator aborts the transaction in both cases.
+     * Returns an answer without a result. Usually this is a refusal. It can also be a success, if an older version of
+     * the participant ran the try and stored no result. The coordinator aborts the transaction in both cases.
      */
     public static TryReply of(BranchReply reply) {
         return new TryReply(reply, null);

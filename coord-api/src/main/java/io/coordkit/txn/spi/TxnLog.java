@@ -75,7 +75,8 @@ public interface TxnLog extends AutoCloseable {
 
     /**
      * Starts {@link #decide(TxnProposal, TxnFacts)} and returns at once. This default implementation runs the call on a
-     * thread of {@code blocking}. A log that writes on a thread of its own can answer without a second one.
+     * thread of {@code blocking}. A log that has its own writer thread can override this method, and needs no thread of
+     * {@code blocking} then.
      *
      * <p>Coordinators call this method, and not {@code decide}, on the thread of the transaction's caller. So it must
      * not block. Stages that depend on the answer may run on the log's own thread, so they must not block or use the
@@ -173,8 +174,10 @@ public interface TxnLog extends AutoCloseable {
 
     /**
      * Deletes finished transactions that were decided at least {@code retention} ago and are past their deadline. Also
-     * deletes coordinators whose lease ended at least that long ago. A commit that an operator has ended by hand stays.
-     * Some of its branches may not know the decision, and would take a missing entry for an abort.
+     * deletes coordinators whose lease ended at least that long ago.
+     *
+     * <p>A committed transaction that an operator has ended by hand is never deleted. Some of its participants may
+     * still ask for the outcome. Without the entry, they would be told to cancel.
      *
      * @param limit the greatest number of transactions to delete, 1 or greater
      * @return how many transactions were deleted

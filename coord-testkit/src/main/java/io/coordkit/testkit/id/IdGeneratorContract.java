@@ -42,8 +42,9 @@ public abstract class IdGeneratorContract {
     }
 
     /**
-     * Creates a test with the given tag. Use this constructor with the same tag for all tests if generators wait for
-     * new worker numbers. The number that the test before has released is free at once.
+     * Creates a test with the given tag. Some generators must wait before they can use a new worker number. For those,
+     * pass the same tag in all tests. Each test then reuses the number that the previous test has released, without a
+     * wait.
      */
     protected IdGeneratorContract(String tag) {
         this.tag = tag;

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests a lock backend with a thousand waiters for one lock. Handing the lock over to the next waiter must not cost the
- * store more commands than among ten waiters.
+ * Tests a lock backend with a thousand waiters for one lock. Handing the lock over to the next waiter must not take
+ * more commands in the store than it does with ten waiters.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)

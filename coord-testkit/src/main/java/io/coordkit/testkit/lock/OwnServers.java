@@ -20,6 +20,8 @@ public final class OwnServers<S extends TestService> implements OwnStore {
     private final Function<String, LockBackend> open;
 
     /**
+     * Creates a store on the given servers.
+     *
      * @param servers the servers, which are already running
      * @param address returns the address of a server
      * @param open opens a backend. Its argument lists the addresses of all servers, separated by commas

@@ -32,7 +32,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
-/** What the rules of {@link OutboxContract} need. Each test has destinations and receivers of its own. */
+/**
+ * The base class of {@link OutboxContract}, with the methods by which a test supplies its database and its outbox. Each
+ * test has destinations and receivers of its own.
+ */
 public abstract class OutboxFixture {
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -55,8 +58,8 @@ public abstract class OutboxFixture {
     protected OutboxFixture() {}
 
     /**
-     * Returns a pool of at least ten connections. All tests may share its database. It must wait a minute for a locked
-     * row.
+     * Returns a pool of at least ten connections. All tests may share its database. The database's lock timeout must be
+     * at least one minute.
      */
     protected abstract DataSource database();
 

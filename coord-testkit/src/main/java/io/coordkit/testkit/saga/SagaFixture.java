@@ -28,7 +28,10 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** What the rules of {@link SagaContract} need. Each test has definitions, ids and a participant of its own. */
+/**
+ * The base class of {@link SagaContract}, with the methods by which a test supplies its database and its saga engine.
+ * Each test has definitions, ids and a participant of its own.
+ */
 public abstract class SagaFixture {
     /** How long a test gives something that must not happen. It is several times the interval of polls and repeats. */
     private static final Duration MOMENT = Duration.ofMillis(300);
@@ -54,7 +57,10 @@ public abstract class SagaFixture {
     /** Opens an engine with the settings that {@code docs/reference/settings.md} lists below {@code coordkit.sagas}. */
     protected abstract Sagas open(Settings settings);
 
-    /** Opens one more engine on its source of connections. By default, that source is {@link #database}. */
+    /**
+     * Opens one more saga engine, by calling the given function with a data source. By default, that is
+     * {@link #database}. Override this method to give each engine its own pool.
+     */
     protected Sagas connect(Function<DataSource, Sagas> engine) {
         return engine.apply(database());
     }

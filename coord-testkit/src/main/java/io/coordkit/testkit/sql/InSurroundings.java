@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a test that {@link SurroundingsContract} runs in each of its set-ups. The marked rules of a contract are its
- * short part. The method must have no parameters.
+ * Marks a test that {@link SurroundingsContract} runs in each of its set-ups. Only the marked rules of a contract run
+ * there. The method must have no parameters.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

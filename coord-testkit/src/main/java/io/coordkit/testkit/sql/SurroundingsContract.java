@@ -22,8 +22,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Tests a backend on a SQL database in three set-ups that are awkward, but common in applications. In each of them, it
- * runs the short part of the backend's own contract: the rules that are marked with {@link InSurroundings}. The set-ups
- * are described in {@code docs/contributors/contract/surroundings.md}.
+ * runs those rules of the backend's own contract that are marked with {@link InSurroundings}. The set-ups are described
+ * in {@code docs/contributors/contract/surroundings.md}.
  *
  * <p>Needs {@code com.zaxxer:HikariCP}, {@code org.apache.tomcat:tomcat-jdbc} and the JDBC driver on the class path. On
  * PostgreSQL, rule S2 is skipped if the program {@code pgbouncer} is not installed.

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Judges a run of a crash test that never reached the point at which it should crash. An earlier run without a crash
- * had passed that point. Some points depend on time, for example the renewal of a lease, so a run may reach them only
- * by chance.
+ * Decides whether a crash test may pass although its crash never happened. Such a test first runs without a crash, and
+ * records the points that it passes. It then runs again, and should crash at one of them. But some points depend on
+ * timing, such as the renewal of a lease, so the second run may never reach its point.
  */
 public final class MissedPoint {
     private static final int REPLAYS = 5;

@@ -15,7 +15,11 @@ public final class OneProcessLog {
     private @Nullable TxnLog open;
     private int users;
 
-    /** @param opening opens the log. Each call must use the same store */
+    /**
+     * Creates an object that shares one log.
+     *
+     * @param opening opens the log. Each call must use the same store
+     */
     public OneProcessLog(Supplier<TxnLog> opening) {
         this.opening = opening;
     }

@@ -32,10 +32,13 @@ public final class PaymentService {
     private volatile boolean declines;
     private volatile Network network = (operation, isAnswer) -> {};
 
-    /** What happens to messages on their way. */
+    /** Simulates the network between a participant and the payment service. */
     @FunctionalInterface
     public interface Network {
-        /** Blocks to delay a request or an answer, or throws an exception to lose it. */
+        /**
+         * Is called for each request and each answer on its way. Block to delay the message, or throw an exception to
+         * lose it.
+         */
         void pass(Operation operation, boolean isAnswer) throws IOException, InterruptedException;
     }
 
@@ -49,7 +52,7 @@ public final class PaymentService {
         this.remembersCancels = remembersCancels;
     }
 
-    /** Which of the two guarantees the service gives. */
+    /** True if the service can cancel by the key of a try; false if it repeats its answers instead. */
     public boolean remembersCancels() {
         return remembersCancels;
     }
@@ -89,7 +92,7 @@ public final class PaymentService {
         return id;
     }
 
-    /** Takes the money. */
+    /** Takes the money of the authorisation with this id. */
     public void capture(String key, @Nullable String id) throws Exception {
         send(Operation.CONFIRM, key, String.valueOf(id), () -> {
             if (!open.remove(id) && !captured.contains(id)) {

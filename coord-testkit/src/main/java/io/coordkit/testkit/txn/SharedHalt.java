@@ -10,36 +10,36 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Halts a process in the middle of several cases at once, because starting a process takes much longer than a case. The
- * cases have their own files and databases. Each case stops at its point and does nothing more. When the last one
- * reaches its point, the process halts there.
+ * Lets several cases of a crash test share one process, because starting a process takes much longer than a case. Each
+ * case has its own files and databases. It runs up to the point at which it should crash, and blocks there. When the
+ * last case reaches its point, the process halts, which is the crash for all cases.
  */
 public final class SharedHalt {
-    /** The exit status of a process in which all cases have reached their points. */
+    /** The exit status of a process in which all cases have reached the points at which they should crash. */
     public static final int HALTED = 66;
 
-    /** The exit status of a process in which a case has ended without reaching its point. */
+    /** The exit status of a process in which a case has ended without reaching the point at which it should crash. */
     public static final int MISSED = 67;
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private SharedHalt() {}
 
-    /** A case that ends with the process. */
+    /** One case of a crash test, which runs until the point of its crash. */
     @FunctionalInterface
     public interface Case {
         /**
          * Runs the case.
          *
-         * @param death stops the thread that calls it until the process halts. The case must call it at its point, and
-         *     then with each thread that would change something
+         * @param death blocks the calling thread until the process halts. The case must call it at the point of its
+         *     crash. After that, every other thread of the case must call it too, instead of changing any data
          */
         void run(List<String> arguments, Runnable death) throws Exception;
     }
 
     /**
-     * Divides the cases among processes. By default one process has all of them. If large tests run as a whole, each
-     * case has a process of its own, which halts at the very moment.
+     * Divides the cases among processes. By default one process has all of them. If large tests run in full, each case
+     * has its own process, which halts as soon as the case reaches the point of its crash.
      */
     public static <T> List<List<T>> processes(List<T> cases) {
         return TestSize.isFull() ? cases.stream().map(List::of).toList() : List.of(cases);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Issues ids that consist of a time, a worker number and a sequence number, so that ids sort by time. Generators that
- * run at the same time need different worker numbers. {@link SnowflakeProvider} lists the settings of generators of
- * type {@code snowflake}.
+ * run at the same time need different worker numbers. {@code docs/reference/settings.md} lists the settings of
+ * generators of type {@code snowflake}.
  *
  * <p><b>Promised:</b> the ids of one generator never repeat, and they ascend in the order of its calls, even if clocks
  * are wrong. With worker numbers that are leased from a store ({@link #leased}), two generators of the same tag never
@@ -46,12 +46,16 @@ import org.jspecify.annotations.Nullable;
  * sequence numbers of a time unit are used.
  *
  * <p><b>How.</b> One atomic number holds the last time and sequence number. An id costs one compare-and-set, and
- * {@link #fill} costs one per time unit. The first id of a time unit has a random sequence number in the lower half of
- * the range. If the sequence always started at 0, ids that are issued one at a time would all be divisible by the same
- * power of two. Data that is distributed over partitions by the remainder of the id would then end up in one partition.
- * If all sequence numbers of a time unit were used, the next unit starts at 0. It is used even if it is already over,
- * but not more than 100 ms late. Otherwise callers that wake up too late would waste ids, and there would be fewer ids
- * per second. The scheme is from Twitter's Snowflake (2010).
+ * {@link #fill} costs one per time unit.
+ *
+ * <p>The first id of a time unit has a random sequence number in the lower half of the range. If the sequence always
+ * started at 0, ids that are issued one at a time would all be divisible by the same power of two. Data that is
+ * distributed over partitions by the remainder of the id would then end up in one partition.
+ *
+ * <p>Under full load, all sequence numbers of a time unit are used, and the next unit starts at 0. A waiting caller may
+ * wake up when that next unit is already over. The generator still uses the unit, up to 100 ms late. Otherwise its ids
+ * would be wasted, and there would be fewer ids per second. The structure of the ids is from Twitter's Snowflake
+ * (2010).
  *
  * <p><b>Waiting.</b> When all ids of a time unit are used, callers wait in a queue for the next units, and their
  * threads are parked. Each caller gets its id when its time unit begins, even if the queue is long. If the clock stands
@@ -228,7 +232,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
         return options;
     }
 
-    /** The first instant after the last id that the layout can represent. */
+    /** The time at which the layout's bits for the time are used up. From then on, no ids can be issued. */
     public Instant expiresAt() {
         return options.expiresAt();
     }

@@ -83,7 +83,7 @@ public record SnowflakeOptions(
         return new SnowflakeOptions(layout, epoch, patience, borrow, window, newHorizon);
     }
 
-    /** The first instant after the last id that the layout can represent. */
+    /** The time at which the layout's bits for the time are used up. From then on, no ids can be issued. */
     public Instant expiresAt() {
         return timeOf(layout.lastUnit() + 1);
     }

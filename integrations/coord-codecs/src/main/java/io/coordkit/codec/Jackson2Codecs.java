@@ -13,7 +13,7 @@ import java.lang.reflect.Type;
  * promises as {@link JacksonCodecs}. The types of {@code java.time} also need {@code jackson-datatype-jsr310}.
  *
  * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is refused. Jackson examines a
- * subtype only when it first reads one, so a refused subtype is an {@code IOException} at that time.
+ * subtype only when it first reads one, so a refused subtype causes an {@code IOException} at that time.
  */
 public final class Jackson2Codecs {
     private Jackson2Codecs() {}

@@ -15,13 +15,14 @@ import tools.jackson.databind.json.JsonMapper;
  * <ul>
  *   <li>Equal values give equal bytes. Properties, maps and sets are sorted, so a {@code LinkedHashMap} or
  *       {@code LinkedHashSet} loses its order. Lists keep theirs. Do not use {@code @JsonIdentityInfo}.
- *   <li>A value that would lose data is an {@code IllegalArgumentException}, which names the class and the property.
- *       If the type shows that risk, creating the codec logs a warning. See {@code docs/reference/values.md}.
- *   <li>A new try, action or message is refused if its reader would round a number. {@link Codec#read} itself rounds,
- *       so that stored values stay readable.
+ *   <li>Writing a value throws an {@code IllegalArgumentException} if data would be lost, for example a field without a
+ *       getter. The message names the class and the property. If the class itself shows that risk, a warning is logged
+ *       when the codec is created. See {@code docs/reference/values.md}.
+ *   <li>A receiver refuses a new try, action or message if it would have to round a number, such as 19.99 for a
+ *       {@code long}. A direct call of {@link Codec#read} does round, so that stored values stay readable.
  *   <li>Unknown properties are ignored. Missing ones are null, zero or false.
- *   <li>Malformed JSON, no JSON, {@code null} and text after the value are an {@code IOException}. It does not quote the
- *       data.
+ *   <li>Reading throws an {@code IOException} for malformed JSON, empty input, {@code null}, and text after the value.
+ *       Its message does not quote the data.
  *   <li>The name of a class is never read from data. Default typing, {@code Id.CLASS}, {@code Id.MINIMAL_CLASS} and
  *       properties of the type {@code Class} are refused.
  * </ul>
@@ -32,7 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>The application's own mapper is copied, and stays unchanged. Creating a codec is slow, so keep it in a constant.
  *
  * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is refused. Jackson examines a
- * subtype only when it first reads one, so a refused subtype is an {@code IOException} at that time.
+ * subtype only when it first reads one, so a refused subtype causes an {@code IOException} at that time.
  */
 public final class JacksonCodecs {
     private JacksonCodecs() {}

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** Finds the names and numbers in JSON texts. Numbers are compared by their decimal values. */
 final class JsonTokens {
-    /** Jackson reads no longer numbers, and {@link BigDecimal} would be slow on them. */
+    /** Numbers with more characters are ignored. Jackson refuses them, and {@link BigDecimal} would be slow on them. */
     private static final int MAX_DIGITS = 1000;
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d++(\\.\\d++)?([eE][+-]?\\d{1,9})?");
@@ -27,7 +27,12 @@ final class JsonTokens {
 
     private static final Pattern FILLED = Pattern.compile("\\s*+[\\[{]\\s*+[^\\]}]");
 
-    /** @param path the names of the members around the number, from the outside in */
+    /**
+     * A number in a JSON text, and where it was found.
+     *
+     * @param path the names of the properties that lead to the number, outermost first. For the property {@code cents}
+     *     inside the property {@code price}, this is {@code [price, cents]}
+     */
     private record Named(List<String> path, BigDecimal number) {}
 
     private JsonTokens() {}

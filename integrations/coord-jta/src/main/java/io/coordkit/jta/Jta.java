@@ -13,9 +13,10 @@ import javax.sql.DataSource;
  * Coordkit.on(Jta.dataSource(pool, transactionManager))
  * }</pre>
  *
- * <p>Steps and own writes then run in a new JTA transaction, together with Coordkit's row. {@code send}, {@code once}
- * and {@code startInTransaction} join the caller's transaction. Coordkit's other statements never do. The limits are in
- * {@code docs/reference/your-code.md}. Stateless.
+ * <p>Each step then runs in a new JTA transaction, which also contains Coordkit's record of that step. The same holds
+ * for a {@link io.coordkit.txn.LocalWork} and its decision. {@code outbox.send}, {@code inbox.once} and
+ * {@code sagas.startInTransaction} join the caller's transaction. Coordkit's other statements never join it. The limits
+ * are in {@code docs/reference/your-code.md}. Stateless.
  */
 public final class Jta {
     private Jta() {}

@@ -18,9 +18,10 @@ import org.apache.kafka.clients.producer.Producer;
  * deletes a message only after the broker's acknowledgement.
  * A topic can get a message twice, also after later messages of its key.
  *
- * <p>The setting {@code coordkit.outbox.destinations.<name>} needs no code. Its value is
- * {@code kafka://host:9092,host2:9092/topic}, or {@code kafka:topic} for Spring Boot's Kafka settings. Either may end with
- * {@code ?config=} and a properties file for the producer. Thread-safe.
+ * <p>You can also configure a Kafka destination without this class, by the setting
+ * {@code coordkit.outbox.destinations.<name>}. Its value is {@code kafka://host:9092,host2:9092/topic}, or
+ * {@code kafka:topic} for Spring Boot's Kafka settings. Either may end with {@code ?config=} and a properties file for
+ * the producer. Thread-safe.
  */
 public final class KafkaMessages {
     private KafkaMessages() {}
@@ -30,7 +31,8 @@ public final class KafkaMessages {
      * records too. Close the outbox before the producer.
      *
      * @param producer has a {@code StringSerializer} for keys, and a {@code ByteArraySerializer} for values
-     * @param settings the map or the properties from which the producer was created. A producer does not show them
+     * @param settings the map or the properties from which the producer was created. Coordkit must check them, and
+     *     cannot read them from the producer
      * @throws io.coordkit.ConfigurationException if {@code acks} is not {@code all}, if {@code transactional.id} is set,
      *     if a serializer takes any object, as those for JSON do, or if the name of the topic is malformed
      */
@@ -46,10 +48,14 @@ public final class KafkaMessages {
 
     /**
      * Returns a destination with a producer of its own, and a function that makes each record. The producer opens at
-     * the first message, is replaced if it breaks, and closes with the outbox. Give the destination itself to the
-     * outbox. Inside a wrapper, it learns neither of the close nor of the lease, from which its time limits follow.
+     * the first message, is replaced if it breaks, and closes with the outbox.
      *
-     * @param settings those of Kafka's producer, with {@code bootstrap.servers}. They are copied. Serializers do not apply
+     * <p>Pass the returned object directly to the outbox, without a wrapper or a lambda around it. Otherwise the
+     * producer is never closed. It would also derive its timeouts from the default lease, instead of the lease of your
+     * outbox.
+     *
+     * @param settings those of Kafka's producer, with {@code bootstrap.servers}. They are copied. Settings for
+     *     serializers are ignored
      * @throws io.coordkit.ConfigurationException if {@code acks} is not {@code all}, if {@code transactional.id} is set,
      *     or if a setting is malformed
      */

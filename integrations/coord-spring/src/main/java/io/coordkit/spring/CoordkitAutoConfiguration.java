@@ -37,7 +37,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Creates the beans for which there are properties: a {@link LockClient}, an {@link io.coordkit.id.IdGenerator} for
- * each tag, a {@link Tcc} and a {@link TwoPhase}. Each of them gets the events of all {@link CoordObserver} beans.
+ * each tag, a {@link Tcc} and a {@link TwoPhase}. Each of them sends its events to all {@link CoordObserver} beans.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(CoordkitProperties.class)

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /**
- * The properties that begin with {@code coordkit.}. The page {@code docs/reference/settings.md} describes all of them. These
- * records lack some of them, because a released record cannot get more components. Their {@code toString} methods hide
- * passwords and secrets.
+ * The properties that begin with {@code coordkit.}. The page {@code docs/reference/settings.md} describes all of them.
+ * These records contain only some of the properties, because adding a component to a record would break code that uses
+ * it. Their {@code toString} methods hide passwords and secrets.
  *
  * @param locks settings of locks
  * @param ids settings of id generators by tag

@@ -13,8 +13,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * {@code @SpringBootTest}, and with slices such as {@code @DataJpaTest}. The tests need the module {@code coord-memory}.
  *
  * <p>Each application context has its own locks, and {@link Locked} methods use them. There is a generator for each tag
- * that has properties. Its ids count up from a number of 16 digits, whatever its type. The application's own beans of
- * these types stay. Never use this annotation in production, because other processes see neither the locks nor the ids.
+ * that has properties. Whatever type is configured, its ids count up from a number of 16 digits. Lock clients and
+ * generators that the application defines as its own beans are not replaced. Never use this annotation in production,
+ * because other processes see neither the locks nor the ids.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

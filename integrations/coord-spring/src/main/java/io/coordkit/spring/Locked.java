@@ -30,8 +30,9 @@ import java.lang.annotation.Target;
  * waits for the lock, it stays interrupted, and the caller gets a {@link io.coordkit.lock.LockTimeoutException}.
  *
  * <p>A method that returns a {@code CompletableFuture}, a {@code CompletionStage}, a {@code Mono} or a {@code Flux}
- * holds the lock until its work has ended. So does a {@code suspend} function. No thread waits, so such a method starts
- * on a thread of the lock client, without the caller's transaction. See {@code docs/guides/spring-locks.md}.
+ * holds the lock until its work has ended. So does a {@code suspend} function. The caller's thread does not wait for
+ * the lock. So such a method starts on a thread of the lock client, without the caller's transaction. See
+ * {@code docs/guides/spring-locks.md}.
  *
  * <p>If a method has a parameter of type {@link io.coordkit.lock.Hold}, callers pass {@code null}, and the method gets
  * the hold of the lock, for example for its fencing token. A thread that already holds the lock through this annotation
@@ -48,11 +49,12 @@ import java.lang.annotation.Target;
  * <h2>Asynchronous methods</h2>
  *
  * <ul>
- *   <li>A busy lock fails the future, the publisher or the coroutine. A caller that cancels while it waits for the lock
- *       withdraws its call.
- *   <li>An inner method enters the lock of a future again if it is called before the outer method returns. For a
- *       publisher, it must be part of the same subscription. For a coroutine, it must be a {@code suspend} function that
- *       the coroutine calls. The inner method then starts on its caller's thread.
+ *   <li>If the lock stays busy, the future, the publisher or the coroutine fails. If the caller cancels while it waits
+ *       for the lock, the method does not run.
+ *   <li>A locked method may call an inner method that needs the same lock. If the outer method returns a future, the
+ *       inner one re-enters the lock only if it is called before the outer one returns. With a publisher, the inner
+ *       method must be part of the same subscription. With a coroutine, it must be a {@code suspend} function that the
+ *       coroutine calls. A method that re-enters the lock starts on its caller's thread.
  *   <li>Access checks on the method run before the thread changes. For futures, beans of type {@code TaskDecorator}
  *       carry values to the method. For example, {@code DelegatingSecurityContextRunnable::new} carries the security
  *       context. The contexts of Reactor and of a coroutine reach the method unchanged.
@@ -69,8 +71,10 @@ public @interface Locked {
 
     /**
      * The name of the lock. Parts in <code>#{...}</code> are SpEL expressions, in which <code>#name</code> is a
-     * parameter of the method, and <code>&#64;name</code> is a bean. A call fails if an expression gives an object
-     * without a {@code toString} method, because its hash code would give one key several locks.
+     * parameter of the method, and <code>&#64;name</code> is a bean.
+     *
+     * <p>A call fails if an expression returns an object that does not override {@code toString}. The name would then
+     * contain the object's hash code, so two objects for the same order could get different locks.
      */
     String value();
 

@@ -7,7 +7,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Publishes metrics if the application collects some. The two names are those of Spring Boot 3 and 4. */
+/**
+ * Publishes Coordkit's metrics if the application has a {@link MeterRegistry}. It runs after Spring Boot's own
+ * configuration of the registry, whose class has different names in Spring Boot 3 and 4.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",

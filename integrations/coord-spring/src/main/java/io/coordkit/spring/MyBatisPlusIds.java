@@ -29,7 +29,10 @@ public final class MyBatisPlusIds implements IdentifierGenerator {
         return new MyBatisPlusIds(ids, Map.of());
     }
 
-    /** Returns a copy that uses this generator for a class of entities and its subclasses. The nearest class counts. */
+    /**
+     * Returns a copy that uses this generator for a class of entities and its subclasses. If several superclasses of an
+     * entity have a generator, that of the nearest one is used.
+     */
     public MyBatisPlusIds with(Class<?> entity, IdGenerator ids) {
         if (entity.isInterface()) {
             throw new IllegalArgumentException(entity.getName() + " is an interface. Name the class of the entity");
@@ -42,8 +45,9 @@ public final class MyBatisPlusIds implements IdentifierGenerator {
     /**
      * Returns the next id for an entity.
      *
-     * @param entity null if {@code IdWorker} asks
-     * @throws ConfigurationException if the id is too large for the entity. MyBatis-Plus would cut off its upper half
+     * @param entity null if the call comes from MyBatis-Plus's {@code IdWorker}
+     * @throws ConfigurationException if the entity's id is an {@code Integer}, and the new id does not fit.
+     *     MyBatis-Plus would cut off its upper 32 bits
      */
     @Override
     public Long nextId(@Nullable Object entity) {

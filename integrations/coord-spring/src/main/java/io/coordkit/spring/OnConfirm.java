@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link Participant} that uses a reservation. It runs only after the try has succeeded, and is
- * repeated until it succeeds. Its parameters are the request and, optionally, the result of the try and a
+ * Marks the method of a {@link Participant} that confirms a reservation. It runs only after the try has succeeded, and
+ * is repeated until it succeeds. Its parameters are the request and, optionally, the result of the try and a
  * {@link io.coordkit.txn.spi.BranchCall} or a {@code StepContext}. It returns nothing.
  */
 @Documented

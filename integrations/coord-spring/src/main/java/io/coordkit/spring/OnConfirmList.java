@@ -8,9 +8,10 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks a further method of a {@link Participant}, which uses many reservations in one transaction. It runs in place of
- * {@link OnConfirm} for confirms that wait at the same time, and must have the same effect. If it throws, each of these
- * confirms runs alone.
+ * Marks an optional method of a {@link Participant} that confirms many reservations in one transaction. If several
+ * confirms are waiting at the same time, Coordkit calls this method once, instead of the {@link OnConfirm} method for
+ * each. So both methods must have the same effect. If this one throws an exception, its writes are rolled back, and the
+ * {@code OnConfirm} method runs for each reservation.
  *
  * <p>Its only parameter is a {@code List} of the requests. If you also need results or ids, take an
  * {@code io.coordkit.txn.tcc.ConfirmList} instead. It returns nothing. See {@code docs/guides/transactions.md}.

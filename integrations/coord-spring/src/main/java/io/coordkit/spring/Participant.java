@@ -12,9 +12,10 @@ import org.springframework.stereotype.Component;
  * each with {@link OnTry}, {@link OnConfirm} and {@link OnCancel}. A method with {@link OnConfirmList} is
  * optional. The steps must be thread-safe.
  *
- * <p><b>Promised:</b> each step runs on a thread of the participant, in a new transaction of the application's manager.
- * That transaction also writes the guard's row. So the step's writes to that database take effect once or not at all,
- * however often its call arrives. After a deadlock or an optimistic locking failure, the whole step runs again.
+ * <p><b>Promised:</b> each step runs on a thread of the participant, in a new transaction of the application's
+ * transaction manager. That transaction also records the call in Coordkit's guard table. So the step's writes to that
+ * database take effect once or not at all, however often its call arrives. After a deadlock or an optimistic locking
+ * failure, the whole step runs again.
  *
  * <p><b>Not promised:</b> writes on other threads or to other databases may be repeated. See
  * {@code docs/guides/spring-participants.md}, and the rules in {@code docs/reference/your-code.md}.
@@ -34,6 +35,9 @@ public @interface Participant {
     /** The name of the transaction manager's bean. By default, the only or primary one. */
     String transactionManager() default "";
 
-    /** The name of the bean of the data source that has the guard's table. By default, that of the manager. */
+    /**
+     * The bean name of the data source that contains the guard table, in which Coordkit records the participant's
+     * calls. By default, it is the data source of the transaction manager.
+     */
     String dataSource() default "";
 }

@@ -14,7 +14,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Opens the beans with {@link Participant}, and those of the type {@link io.coordkit.txn.ParticipantSteps}. */
+/**
+ * Starts a participant for each bean that has the annotation {@link Participant} or the type
+ * {@link io.coordkit.txn.ParticipantSteps}.
+ */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(name = "io.coordkit.txn.tcc.GuardedParticipant")
 @ConditionalOnCoordkit

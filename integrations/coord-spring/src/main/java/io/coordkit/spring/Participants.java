@@ -5,9 +5,10 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * The bean with which callers describe a {@link Participant}, of this application or of another one. It chooses codecs
- * as the participant does: {@code String} is text, {@code byte[]} stays as it is, a protobuf message is protobuf, and
- * every other type is JSON. Applications do not implement this interface. Thread-safe.
+ * A bean that creates the {@link ParticipantType} which you need to call a {@link Participant}. The participant may be
+ * in this application or in another one. The bean chooses the same codecs as the participant: {@code String} is text,
+ * {@code byte[]} stays as it is, a protobuf message is protobuf, and every other type is JSON. Applications do not
+ * implement this interface. Thread-safe.
  */
 public interface Participants {
 

@@ -39,8 +39,8 @@ import io.etcd.jetcd.Client;
  * <p>etcd counts TTLs in whole seconds and has a minimum. A TTL of 100 ms works, but if a process dies, its locks stay
  * blocked for two seconds.
  *
- * <p>If an answer is lost while a lock with a lease is taken or extended, an etcd lease without keys can stay until its
- * time is over. It blocks nothing.
+ * <p>A lock from {@code withLease} uses a lease in etcd. If an answer is lost while such a lock is acquired or
+ * extended, an unused etcd lease can remain until it expires. It blocks no lock.
  *
  * <h2>Settings</h2>
  *

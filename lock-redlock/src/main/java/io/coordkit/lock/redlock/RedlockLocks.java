@@ -21,7 +21,7 @@ import org.redisson.api.RedissonClient;
  * needs Redis 6.2 or later.
  *
  * <p>Of 2k + 1 nodes, k may be dead, hang or restart without their data. Two clients still never hold the same lock at
- * the same time, as long as no server's clock is set. The client asks all nodes in parallel. A call ends as soon as the
+ * the same time, as long as no server's clock jumps. The client asks all nodes in parallel. A call ends as soon as the
  * missing answers cannot change its result.
  *
  * <p>Each holder of a lock gets a fencing token, with which the guarded data can refuse writes of older holders. A

@@ -19,14 +19,17 @@ import javax.sql.DataSource;
  * if the table loses its rows. Clients delete the rows of free locks that were last granted more than a day ago.
  *
  * <p><b>Waiting.</b> On PostgreSQL, a release notifies one waiter. On other databases, and behind a pooler that
- * delivers no notifications, each client looks for free locks with one query for all names. The interval is a tenth of
- * the time that it has waited, between 5 ms and 1 s, plus up to half at random. A client that releases a lock and
- * requests it again at once does not keep it from the others.
+ * delivers no notifications, each client looks for free locks with one query for all names. The longer a client has
+ * waited, the less often it polls: after 2 s, about every 200 ms. The interval is a tenth of the wait so far, between 5
+ * ms and 1 s, plus a random part of up to 50 %. A client cannot shut others out by releasing a lock and requesting it
+ * again at once.
  *
  * <p>On PostgreSQL, a released lock is reserved for the notified waiter for one second. If that waiter has died,
  * another one gets the lock soon afterwards. If several have died, this can take 8 s. A client polls while its pool has
- * no free connection for notifications. On other databases, a waiter that has waited for 100 ms comes before the client
- * that released the lock. If the waiter has died, that client can get the lock again after about 2 s.
+ * no free connection for notifications.
+ *
+ * <p>On other databases, a waiter that has waited for 100 ms comes before the client that released the lock. If the
+ * waiter has died, that client can get the lock again after about 2 s.
  *
  * <p>If 100 clients wait for one lock for a long time, they send at most 40 queries per second to PostgreSQL, and at
  * most 120 to other databases. On PostgreSQL, each release adds up to three.
@@ -46,7 +49,8 @@ import javax.sql.DataSource;
  *
  * <p>A client works on up to 8 connections at the same time: 5 for requests, releases and polls, 2 for renewals, and on
  * PostgreSQL one that receives notifications while the client waits for a lock. A pool for locks needs at least 3
- * connections. They may come in any state, and go back as they came.
+ * connections. The connections may have any settings, such as auto-commit off. The client restores these settings
+ * before it returns a connection.
  *
  * <p>The client keeps one connection of the application's pool, so that locks are renewed even if the application uses
  * all others. If the pool is known to be large enough, it keeps a second one for requests and releases.

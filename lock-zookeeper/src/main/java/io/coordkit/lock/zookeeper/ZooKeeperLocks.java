@@ -22,8 +22,9 @@ import org.apache.curator.framework.CuratorFramework;
  * counts from the moment when the last confirmed request to the leader was sent. The nodes of requests that have ended
  * are deleted, and a failed deletion is repeated until it succeeds. Empty queues are deleted too.
  *
- * <p>A lock with a lease is a persistent node. After its time, the next request for the lock deletes it, or the next
- * call of {@code inspect} or {@code list}. Locks without a lease do not depend on the servers' wall clocks.
+ * <p>A lock with a lease is a persistent node. When the lease has expired, the node is deleted by the next request for
+ * that lock, or by the next call of {@code inspect} or {@code list}. Locks without a lease do not depend on the
+ * servers' wall clocks.
  *
  * <h2>What is not promised</h2>
  *
@@ -67,8 +68,9 @@ import org.apache.curator.framework.CuratorFramework;
  * and only this user can then access the nodes of the locks. ZooKeeper accepts any user and password at the login. So a
  * wrong password is noticed only when the client accesses nodes that were created with the right one.
  *
- * <p>A {@code password-file} is read every 2 s. For ZooKeeper, a new password is another user. So the client keeps the
- * earlier passwords until it is closed, and gives the new one their rights on the existing nodes. It removes no rights.
+ * <p>A {@code password-file} is read every 2 s. ZooKeeper treats a new password as another user, who cannot access the
+ * existing nodes. So after a change, the client grants the new password the same rights on these nodes. It also keeps
+ * the earlier passwords until it is closed, and removes no rights.
  *
  * <p>ZooKeeper also treats a client certificate as a user. If you use a certificate and a password, each of the two
  * users can access the nodes. For other ways to log in, such as SASL, or for other access rights, configure your own

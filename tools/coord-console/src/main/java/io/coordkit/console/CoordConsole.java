@@ -49,8 +49,9 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     /**
-     * Lets operators see the requests, inputs, results and messages of an item, which they need for work by hand. That
-     * data may be personal, so it is hidden until this call. It appears only on the item's own page, and is never logged.
+     * Lets operators see business data: requests, inputs, results and the content of messages. They need it to do a
+     * failed step by hand. That data may be personal, so it is hidden until this call. It appears only on the detail
+     * page of the item to which it belongs, and is never logged.
      *
      * @return this console
      */

@@ -9,8 +9,8 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the business code of an {@link XaParticipant} works with. Use it only on the work's thread, and not after the
- * work has returned.
+ * Gives the business code of an {@link XaParticipant} its database transaction, its locks and the coordinator's call.
+ * Use it only on the work's thread, and not after the work has returned.
  */
 public final class XaStep {
     private final BranchCall call;

@@ -165,8 +165,8 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Sets whether {@linkplain io.coordkit.txn.LocalWork own writes} run on the caller's thread, which is the default.
-     * With false, they run on a thread of the coordinator, without the caller's tenant and user.
+     * Sets whether the caller's {@linkplain io.coordkit.txn.LocalWork own writes} run on the caller's thread, which is
+     * the default. With false, they run on a thread of the coordinator, without the caller's tenant and user.
      */
     public final B ownWritesAsCaller(boolean asCaller) {
         ownWritesAsCaller = asCaller;
@@ -189,8 +189,8 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * transactions. They are then told to cancel. Some of these transactions may have been committed but not confirmed
      * yet, so compare the participants' data first.
      *
-     * @param mark the mark of the lost log. This is the text after {@code #} in the names of its coordinators, which
-     *     are in the log messages of participants
+     * @param mark the short random id of the lost log. This is the text after {@code #} in the names of its
+     *     coordinators, which are in the log messages of participants
      */
     public final B replaces(String mark) {
         replaced.add(mark);

@@ -50,7 +50,7 @@ public record RetrySchedule(Duration first, Duration max, double factor, double 
         return new Backoff(first, max, factor, jitter).after(failures, random);
     }
 
-    /** The longest wait, a part of it random. */
+    /** Returns the longest wait of this schedule, which is {@code max} with the jitter applied. */
     public Duration slowest(DoubleSupplier random) {
         return new Backoff(max, max, factor, jitter).after(1, random);
     }

@@ -32,7 +32,11 @@ public final class HttpEndpointProvider implements BranchEndpointProvider, Trans
         return new RemoteParticipant(HttpEndpoints.sender(uri, settings, callTimeout));
     }
 
-    /** An {@link HttpClient} has no address, so it cannot take the place of a participant's URI. */
+    /**
+     * Returns empty, because no client object can replace the URI of a participant over HTTP.
+     *
+     * @throws io.coordkit.ConfigurationException if the object is an {@link HttpClient}, which contains no address
+     */
     @Override
     public Optional<BranchEndpoint> using(Object client, Settings settings, Duration callTimeout) {
         return noAddress("participant", client, settings);

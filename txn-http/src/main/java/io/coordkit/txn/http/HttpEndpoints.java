@@ -22,12 +22,15 @@ import java.time.Duration;
  * is repeated later. Redirects are not followed. An answer may have at most 1 MiB.
  *
  * <p>Unless an endpoint is given a timeout, a call may take as long as its coordinator, saga or outbox waits, and at
- * least 5 s. After the status 429 or 503 with {@code Retry-After}, the same request is not sent for that time, up to a
- * minute. Its repeat waits, or fails as busy if the wait would take more than half of its time. Other requests are not
- * delayed.
+ * least 5 s.
  *
- * <p>Connections can be lost without notice. So new connections are used if a request breaks twice, or if it times out
- * while no other one is answered. This does not hold for a client of the application.
+ * <p>A server may answer with the status 429 or 503 and the header {@code Retry-After}. The endpoint then does not send
+ * the same request again for that time, up to a minute. A repeat that comes earlier waits. If that wait would take more
+ * than half of its timeout, the repeat fails as busy instead. Other requests are not delayed.
+ *
+ * <p>Connections can be lost without notice. So the endpoint opens new connections if the connection breaks twice for
+ * one request. It also does so if a request times out while no other request gets an answer. It cannot do this if you
+ * pass your own {@code HttpClient}.
  *
  * <p>Methods with {@link Settings} read these keys:
  *

@@ -28,10 +28,16 @@ import org.slf4j.LoggerFactory;
  * cancel the branches of every coordinator, and abort undecided transactions whose coordinator is gone. It can also call
  * the participants of sagas, and deliver messages.
  *
- * <p>A call may take 10 minutes. Each endpoint that may block gets 32 threads, and one kind of call at most 28 of them.
- * A call that finds no thread within 2.5 s is answered with {@code busy}, which is logged once in 10 s. Each destination
- * gets 32 threads, and up to 128 for each kind of attempt while calls hang. A message waits up to 15 s for a thread. A
- * repeat of a message whose call still runs waits for the outcome of that call.
+ * <p>The handler has these limits:
+ *
+ * <ul>
+ *   <li>A call may take 10 minutes.
+ *   <li>Each endpoint that may block gets 32 threads. One kind of call, such as tries, can use at most 28 of them. A
+ *       call that gets no thread within 2.5 s is answered with {@code busy}. This is logged at most once in 10 s.
+ *   <li>Each destination gets 32 threads. While deliveries hang, this grows up to 128 for first attempts and 128 for
+ *       repeats. A message waits up to 15 s for a thread. If it arrives again while its first delivery still runs, the
+ *       repeat waits for the outcome of that delivery.
+ * </ul>
  *
  * <p>Endpoints that may block are called on daemon threads, which exist only while there is work. So there is nothing
  * to close. The caller closes the endpoints. Thread-safe.
@@ -92,8 +98,8 @@ public final class TxnHandler {
     }
 
     /**
-     * Returns a copy of this handler with these participants of sagas, in place of earlier ones. They never get the calls
-     * of other transactions, even if a participant of those has the same name.
+     * Returns a copy of this handler with these participants of sagas, in place of earlier ones. They get only the
+     * calls of sagas, even if a participant of TCC or two-phase commit has the same name.
      *
      * @param participants the participants by name
      */
@@ -118,9 +124,10 @@ public final class TxnHandler {
      *
      * @param method the request's method, such as {@code POST}
      * @param headers returns the value of the header with a name in lower case; null if there is none
-     * @param body is not closed
+     * @param body the request's body. This method does not close it
      * @param peer the address of the client, for the log
-     * @return never fails. It may complete on a participant's thread, so send the answer on another thread
+     * @return the answer. The stage never fails. It may complete on a participant's thread, so send the answer on
+     *     another thread
      * @throws IOException if the body cannot be read
      */
     public CompletionStage<HttpAnswer> handle(

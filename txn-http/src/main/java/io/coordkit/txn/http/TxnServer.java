@@ -42,7 +42,7 @@ public final class TxnServer implements AutoCloseable {
     /**
      * Starts a server without encryption.
      *
-     * @param address with the port 0, the operating system chooses a free port
+     * @param address where to listen. With the port 0, the operating system chooses a free port
      * @throws IOException if the address is in use
      */
     public static TxnServer start(InetSocketAddress address, TxnHandler handler) throws IOException {
@@ -59,7 +59,8 @@ public final class TxnServer implements AutoCloseable {
      *
      * @param certificate a PEM file with the server's certificate, followed by those of intermediate authorities
      * @param key a PEM file with its private key, in PKCS#8 without a password
-     * @param clientCa a PEM file with the authorities of clients, which must then have a certificate; null for none
+     * @param clientCa a PEM file with the certificate authorities for clients. Each client must then send a certificate
+     *     from one of them. Null if clients need no certificate
      * @throws IOException if the address is in use
      * @throws ConfigurationException if a file cannot be used, or the key belongs to another certificate
      */
@@ -81,8 +82,9 @@ public final class TxnServer implements AutoCloseable {
     }
 
     /**
-     * Returns the handler in the form for {@link HttpServer#createContext(String, HttpHandler)}, for a server of the
-     * application. Give that server an executor, and set the three system properties yourself.
+     * Adapts the handler for {@link HttpServer#createContext(String, HttpHandler)}, if the application already runs an
+     * {@code HttpServer}. Give that server an executor. Also set the three system properties that the description of
+     * this class names.
      */
     public static HttpHandler adapter(TxnHandler handler) {
         return new JdkAdapter(handler, new TransferThreads(TRANSFER_LIMIT));
@@ -101,7 +103,10 @@ public final class TxnServer implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    /** Closes all connections. Running calls are finished, and their coordinators repeat them. Idempotent. */
+    /**
+     * Closes all connections. Calls that are running continue to their end, but their answers are lost. So their
+     * coordinators repeat them. Idempotent.
+     */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {

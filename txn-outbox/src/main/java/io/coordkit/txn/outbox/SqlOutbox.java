@@ -85,15 +85,19 @@ public final class SqlOutbox {
             return this;
         }
 
-        /** Sets how often each destination's messages are looked for: 10 ms to 1 day, by default 500 ms. */
+        /**
+         * Sets how often the outbox polls its table for the messages of each destination: 10 ms to 1 day, by default
+         * 500 ms.
+         */
         public Builder pollInterval(Duration interval) {
             pollInterval = OutboxSetting.POLL_INTERVAL.check(interval);
             return this;
         }
 
         /**
-         * Sets how long the claimed messages of a dead process wait: 1 s to 1 day, by default 30 s. A living process
-         * renews its leases.
+         * Sets how long a process's claim on a message lasts: 1 s to 1 day, by default 30 s. A process claims messages
+         * before it delivers them, and renews the claims while it runs. If it dies, other processes deliver these
+         * messages after this time.
          */
         public Builder lease(Duration time) {
             lease = OutboxSetting.LEASE.check(time);
@@ -102,8 +106,10 @@ public final class SqlOutbox {
 
         /**
          * Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. Each repeat after
-         * a timeout gets twice the time, up to eight times this limit. For an {@link AsyncDestination}, this time only
-         * causes a warning. Its stage fails after eight times this limit or the lease, whichever is longer.
+         * a timeout gets twice the time, up to eight times this limit.
+         *
+         * <p>For an {@link AsyncDestination}, the outbox only logs a warning at this time. It gives up the attempt
+         * after eight times the longer of this limit and the {@link #lease}.
          */
         public Builder callTimeout(Duration limit) {
             callTimeout = OutboxSetting.CALL_TIMEOUT.check(limit);
@@ -123,17 +129,21 @@ public final class SqlOutbox {
         }
 
         /**
-         * Limits how many calls this process makes to each destination at the same time: 1 to 256. From 3 on, first
-         * attempts and repeats each leave an eighth to the other kind, and at least one call. With 2, only one
-         * repeat runs. The call of an {@link AsyncDestination} counts until its stage ends.
+         * Limits how many calls this process makes to each destination at the same time: 1 to 256. A call of an
+         * {@link AsyncDestination} counts until its future completes.
          *
-         * <p>By default, there are up to 8 calls. A function shares the pool's budget with all other parts. While
-         * calls hang outside the database, up to 128 first attempts and 128 repeats run. An {@link AsyncDestination}
-         * gets 3 threads by default, and thousands of messages can wait for its acknowledgement.
+         * <p>New messages and repeats of failed ones must not block each other. So with a limit of 3 or more, each of
+         * the two groups leaves an eighth of the calls to the other, and at least one. For example, with a limit of 8,
+         * at most 7 calls are repeats. With a limit of 2, only one is.
          *
-         * <p>A call hangs if it takes more than 1.25 s, and three times as long as recent deliveries. A function may
-         * then be waiting for a locked row. So it gets further threads only while it has more such calls than the
-         * outbox's pool has connections in use.
+         * <p>Without this setting, a destination usually gets up to 8 calls at once. A destination in this process may
+         * get fewer, because it shares the pool's connections with the other parts of Coordkit. An
+         * {@link AsyncDestination} gets 3 threads, and thousands of its futures can be open.
+         *
+         * <p>The default of 8 grows while calls hang, up to 128 first attempts and 128 repeats. A call hangs if it
+         * takes more than 1.25 s, and three times as long as recent deliveries. But a destination in this process may
+         * hang on a locked row, and more calls would then use up the pool. So it gets more threads only while its
+         * hanging calls outnumber the pool's connections in use.
          */
         public Builder concurrency(int calls) {
             concurrency = Optional.of(ShareLimit.exactly(OutboxSetting.CONCURRENCY.check(calls)));

@@ -88,7 +88,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
         R run(ParticipantContext step, Q request) throws SQLException;
     }
 
-    /** Undoes an {@link Action}, by the same rules. */
+    /** Undoes an {@link Action}. It must have no effects outside its local transaction, and must be thread-safe. */
     @FunctionalInterface
     public interface Compensation<Q, R> {
         /**

@@ -64,9 +64,11 @@ public final class GuardedSagaParticipantBuilder {
     }
 
     /**
-     * Sets how long the guard keeps its rows after a saga has reported its end. A call that was sent more than half this
-     * time ago starts no work. The clocks of the services and their databases must differ by less than that. Use the same
-     * value in all processes of the participant.
+     * Sets how long the guard keeps its rows after a saga has reported its end.
+     *
+     * <p>Once the rows are deleted, the guard cannot recognise a late duplicate. So it starts no work for a call that
+     * was sent more than half the retention ago, by default 4 days. The clocks of the services and their databases must
+     * differ by less than half the retention. Use the same value in all processes of the participant.
      *
      * @param newRetention 10 minutes to 3,660 days
      */

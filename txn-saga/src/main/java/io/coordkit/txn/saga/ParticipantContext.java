@@ -4,8 +4,8 @@ import io.coordkit.saga.spi.SagaCall;
 import java.sql.Connection;
 
 /**
- * What the action or the compensation of a {@link GuardedSagaParticipant} works with. Use it only until that method
- * returns. Not thread-safe.
+ * Gives an action or a compensation of a {@link GuardedSagaParticipant} its connection and the saga's call. Use it only
+ * until that method returns. Not thread-safe.
  */
 public final class ParticipantContext {
     private final SagaCall call;

@@ -22,7 +22,7 @@ import javax.sql.DataSource;
 /**
  * Runs {@link Sagas} on PostgreSQL, MySQL, MariaDB or H2. The tables {@code coordkit_saga},
  * {@code coordkit_saga_claim}, {@code coordkit_saga_process} and {@code coordkit_saga_wait} are created if they do not
- * exist. Processes that share a backlog choose at random among its oldest sagas.
+ * exist. If many sagas wait to be run, each process picks at random among the oldest ones.
  *
  * <pre>{@code
  * Sagas sagas = SqlSagas.builder(dataSource).participant("payments", endpoint).open().register(CHECKOUT);
@@ -85,13 +85,19 @@ public final class SqlSagas {
             return this;
         }
 
-        /** Sets how long after this process has died others take over its sagas: 1 s to 1 hour, by default 15 s. */
+        /**
+         * Sets how long other processes wait before they take over the sagas of this process if it dies: 1 s to 1 hour,
+         * by default 15 s.
+         */
         public Builder lease(Duration time) {
             lease = SagaSetting.LEASE.check(time);
             return this;
         }
 
-        /** Sets how often this process looks for sagas that others have left to it: 10 ms to 1 hour, by default 1 s. */
+        /**
+         * Sets how often this process polls the database for sagas that it can continue, such as those of a dead
+         * process: 10 ms to 1 hour, by default 1 s.
+         */
         public Builder pollInterval(Duration time) {
             pollInterval = SagaSetting.POLL_INTERVAL.check(time);
             return this;
@@ -104,8 +110,8 @@ public final class SqlSagas {
         }
 
         /**
-         * Sets how long a finished saga stays stored, and its id taken: 1 s to 10 years, by default 7 days. The
-         * shortest retention of all processes applies.
+         * Sets how long a finished saga stays stored: 1 s to 10 years, by default 7 days. During this time, its id
+         * cannot start a new saga. If processes have different values, the shortest one applies.
          */
         public Builder retention(Duration time) {
             retention = SagaSetting.RETENTION.check(time);
@@ -125,8 +131,9 @@ public final class SqlSagas {
         }
 
         /**
-         * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. By default, up to 8
-         * run, within the budget that all parts on the pool share; see {@code docs/production/overload.md}.
+         * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. By default, up to
+         * 8 run. There may be fewer, because all parts of Coordkit share a limited number of the pool's connections;
+         * see {@code docs/production/overload.md}.
          */
         public Builder threads(int count) {
             threads = Optional.of(SagaSetting.THREADS.check(count));
@@ -140,7 +147,7 @@ public final class SqlSagas {
         }
 
         /**
-         * Returns sagas without definitions. Call {@link Sagas#register} next.
+         * Opens the object that runs sagas. No definitions are registered yet. Call {@link Sagas#register} next.
          *
          * @throws io.coordkit.ConfigurationException if the database or its tables are unsuitable
          * @throws io.coordkit.BackendUnreachableException if the database does not answer

@@ -69,7 +69,10 @@ public final class ConfirmList<Q, R> {
             return request;
         }
 
-        /** What the try returned. Null if it has no result, or if a version of the participant without results ran it. */
+        /**
+         * What the try returned. Null if it has no result, or if an older version of the participant ran the try and
+         * stored no result.
+         */
         public @Nullable R result() {
             return result;
         }

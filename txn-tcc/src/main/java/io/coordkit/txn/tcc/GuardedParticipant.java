@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  *       default), the coordinator calls again.
  *   <li>If a reservation is neither confirmed nor cancelled within its TTL, the participant asks the transaction log
  *       for the outcome. It then confirms or cancels the reservation as the log says. It never decides by itself.
- *   <li>A confirm or cancel that kills its process is stopped after at most five deaths; see {@link #admin}.
+ *   <li>A confirm or cancel may crash its process each time that it runs. After at most five such crashes, the
+ *       participant stops repeating it, and waits for an operator; see {@link #admin}.
  * </ul>
  *
  * <p><b>Not promised:</b> if no coordinator confirms or cancels a reservation, it stays open until the transaction log
@@ -113,10 +114,10 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      * Returns a builder for a participant that calls an outside service, such as a payment provider. The participant has
      * the name of its type. It uses the table {@code coordkit_tcc_outside} in place of the guard table.
      *
-     * <p>The intent of a try is durable before the service is called. So if an answer is lost or a process dies, the
-     * reservation is still confirmed or cancelled. Steps may run more than once, and take effect once only because the
-     * service recognises their keys. If the service may have forgotten a key, the branch refuses all calls until an
-     * operator has checked it. See {@code docs/guides/outside-calls.md}.
+     * <p>Before the participant sends a try to the service, it records in its table that it will do so. So if an answer
+     * is lost or a process dies, the reservation is still confirmed or cancelled. Steps may run more than once, and
+     * take effect once only because the service recognises their keys. If the service may have forgotten a key, the
+     * branch refuses all calls until an operator has checked it. See {@code docs/guides/outside-calls.md}.
      *
      * @param dataSource a pool; no connection is held during an outside call
      * @param guarantee what the service guarantees. Use the same kind in all processes of the participant
@@ -150,7 +151,10 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
         return CancellableStages.map(answer(call), TryReply::reply);
     }
 
-    /** Refuses without running the try if the participant's type has no result. */
+    /**
+     * Runs a try, and returns its result. If the participant's type has no result, refuses the call without running the
+     * try.
+     */
     @Override
     public CompletionStage<TryReply> tryForResult(BranchCall call) {
         if (!branches.hasResults()) {

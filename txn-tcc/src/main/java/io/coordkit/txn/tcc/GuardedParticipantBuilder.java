@@ -85,8 +85,8 @@ public final class GuardedParticipantBuilder<P> {
 
     /**
      * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
-     * as busy. By default, steps share the pool's budget with all other parts; see {@code
-     * docs/production/overload.md}.
+     * as busy. By default, up to 8 calls run. There may be fewer, because all parts of Coordkit share a limited number
+     * of the pool's connections; see {@code docs/production/overload.md}.
      *
      * @param newThreads 1 or greater
      */
@@ -144,13 +144,17 @@ public final class GuardedParticipantBuilder<P> {
     }
 
     /**
-     * Holds locks around each try: all of them, or none. They are acquired before the local transaction begins, and
-     * released after it has ended. The try gets them by {@link StepContext#hold}, and is rolled back if one is known to
-     * be lost at its end. Confirm and cancel run without locks.
+     * Makes each try run under distributed locks, such as one lock for each product of an order. A try gets all its
+     * locks or none. They are acquired before the local transaction begins, and released after it has ended. The try
+     * gets them by {@link StepContext#hold}, and is rolled back if one is known to be lost at its end. Confirm and
+     * cancel run without locks.
      *
      * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the store of the locks does
-     * not answer, the try fails, and the coordinator repeats it. A repeated try needs the locks again, unless the first
-     * one is still running. So it may be refused although the first one has succeeded, and is then cancelled.
+     * not answer, the try fails, and the coordinator repeats it.
+     *
+     * <p>The answer to a successful try may be lost. The repeated try then needs the locks again, and is refused if
+     * they stay busy. The reservation of the first try is then cancelled. A repeat needs no locks while the first try
+     * is still running.
      *
      * <p>For each of the participant's {@link #threads}, four tries can wait for locks. Further tries wait in a queue
      * first. Tries that still wait when the participant is closed fail.

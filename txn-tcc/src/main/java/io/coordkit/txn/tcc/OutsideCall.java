@@ -27,18 +27,24 @@ public final class OutsideCall {
     }
 
     /**
-     * The idempotency key of this call: a UUID of 36 characters in lower case. It differs by the name of the log, the
-     * gid, the branch and the operation. It is no secret. A confirm or a cancel gets a new key if it is sent after an
-     * operator has settled the branch.
+     * The idempotency key of this call: a UUID of 36 characters in lower case. Send it to the service, so that the
+     * service recognises a repeated call. It is no secret.
      *
-     * <p>For a log without a name, it also differs by a random salt of the participant's table. Tables that the first four
-     * releases have created have no salt.
+     * <p>The key is computed from the name of the transaction log, the gid, the branch and the operation. A confirm or
+     * a cancel gets a new key if it is sent after an operator has settled the branch.
+     *
+     * <p>Two applications whose logs have no name could compute equal keys. So their keys also depend on a random
+     * value, the salt, which is stored beside the participant's table. Tables that Coordkit's first four releases
+     * created have no salt; see {@code docs/production/service-names.md}.
      */
     public String key() {
         return key(scope, BranchKey.of(call), operation, generation);
     }
 
-    /** The {@link #key} of this branch's try. By this key, the service finds the reservation if there is no result. */
+    /**
+     * The {@link #key} of this branch's try. If the try's answer was lost, a cancel has no result that names the
+     * reservation. It sends this key instead, so that the service can find the reservation.
+     */
     public String tryKey() {
         return key(scope, BranchKey.of(call), Operation.TRY, 0);
     }

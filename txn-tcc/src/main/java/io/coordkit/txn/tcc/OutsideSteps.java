@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 public interface OutsideSteps<Q, R> {
 
     /**
-     * Makes the service reserve something. With {@link KeyGuarantee#repeatsAnswers}, this method also runs before a
-     * cancel, if no earlier call has got an answer.
+     * Makes the service reserve something.
+     *
+     * <p>A transaction may abort before any try has got an answer. With {@link KeyGuarantee#repeatsAnswers}, Coordkit
+     * then calls this method again, to learn whether there is a reservation to cancel.
      *
      * @return the result, at most 1 MiB when written; null only if the participant's type has no result
      * @throws RefusedException only if the service has answered that it has reserved nothing for this key
@@ -33,7 +35,7 @@ public interface OutsideSteps<Q, R> {
     /**
      * Makes the service use the reservation. Runs only after the try has succeeded.
      *
-     * @param result what the try returned; null if the participant's type had no result then
+     * @param result what the try returned; null if the participant's type had no result when the try ran
      * @throws Exception if the service has not confirmed. The call is then repeated, also after a refusal
      */
     void onConfirm(OutsideCall call, Q request, @Nullable R result) throws Exception;

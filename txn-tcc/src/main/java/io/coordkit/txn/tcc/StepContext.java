@@ -8,7 +8,10 @@ import java.sql.Connection;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
-/** What one step of a participant works with. Use it only on the step's thread, and not after the step has returned. */
+/**
+ * Gives a try, confirm or cancel its local transaction, its locks and the coordinator's call. Use it only on the step's
+ * thread, and not after the step has returned.
+ */
 public final class StepContext {
     private final BranchCall call;
     private final Handle handle;

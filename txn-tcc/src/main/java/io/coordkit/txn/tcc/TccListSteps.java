@@ -6,17 +6,17 @@ import java.sql.SQLException;
  * Steps that can also confirm many reservations in one local transaction. Under load, that saves commits. If many
  * orders want the same product, their confirms can become one {@code UPDATE}.
  *
- * <p>Only confirms that wait at the same time form a list, so {@link #onConfirm} is still needed. Both methods must have
- * the same effect. No lists are formed if the application has a {@link io.coordkit.StepHook}, because a list would
- * mix tenants.
+ * <p>Coordkit forms a list only if several confirms are waiting at the same time. A single confirm still goes to
+ * {@link #onConfirm}. Both methods must have the same effect. No lists are formed if the application has a
+ * {@link io.coordkit.StepHook}, because a list would mix tenants.
  *
  * @param <Q> the type of the request
  * @param <R> the type of the try's result; {@code Void} if there is none
  */
 public interface TccListSteps<Q, R> extends TccSteps<Q, R> {
     /**
-     * Uses all reservations of the list. The rules of {@link TccSteps} apply. Change rows in the same order as the try
-     * does, to avoid deadlocks.
+     * Confirms all reservations of the list, in one local transaction. The rules of {@link TccSteps} apply. Change rows
+     * in the same order as the try does, to avoid deadlocks.
      *
      * <p>If this method throws, the whole list is rolled back, and {@link #onConfirm} runs for each of its items. That
      * also happens if a statement waits for a locked row for 250 ms, or for 1 s on MySQL and MariaDB.

@@ -39,14 +39,14 @@ public interface TccSteps<Q, R> extends ParticipantSteps<Q, R> {
     /**
      * Uses the reservation. Runs only after the try has succeeded, and is repeated until it succeeds.
      *
-     * @param result what the try returned. Null if a version of the participant without results ran the try
+     * @param result what the try returned. Null if the participant's type has no result, or had none when the try ran
      */
     void onConfirm(StepContext step, Q request, @Nullable R result) throws SQLException;
 
     /**
      * Gives the reservation back. Runs only after the try has succeeded, and is repeated until it succeeds.
      *
-     * @param result what the try returned. Null if a version of the participant without results ran the try
+     * @param result what the try returned. Null if the participant's type has no result, or had none when the try ran
      */
     void onCancel(StepContext step, Q request, @Nullable R result) throws SQLException;
 

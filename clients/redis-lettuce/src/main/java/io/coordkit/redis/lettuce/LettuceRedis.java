@@ -35,8 +35,8 @@ import io.lettuce.core.cluster.RedisClusterClient;
  *
  * <h2>On a cluster</h2>
  *
- * <p>While locks wait, Coordkit makes the client ask every 10 seconds which node has which keys, and also after a
- * failed call. The client notices a change sooner if its own refresh is on. With Spring Boot, set
+ * <p>While callers wait for locks, Coordkit makes the client ask every 10 seconds which node has which keys, and also
+ * after a failed call. The client notices a change sooner if its own refresh is on. With Spring Boot, set
  * {@code spring.data.redis.lettuce.cluster.refresh.adaptive} to {@code true}.
  */
 public final class LettuceRedis {

@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
  * other connections, and wait for Coordkit. Those who need it take turns. Thread-safe.
  */
 final class SpareConnection {
-    /** A connection that was not used for longer is checked, because its server may have closed it. */
+    /**
+     * The server may close an idle connection. So {@link #take} tests the spare connection before it lends it, if the
+     * connection has been idle for at least this time.
+     */
     private static final Duration TRUSTED = Duration.ofMillis(500);
 
-    /** When another connection is offered, one that was not used for longer is checked. */
+    /**
+     * The spare connection may break while it is idle. So {@link #offer} tests it if it has been idle for at least this
+     * time. If it is broken, the offered connection replaces it.
+     */
     private static final Duration CHECK_AFTER = Duration.ofMinutes(1);
 
     // All guarded by this. No I/O happens under the monitor.

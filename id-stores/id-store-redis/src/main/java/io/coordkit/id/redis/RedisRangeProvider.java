@@ -24,10 +24,11 @@ import java.util.function.Supplier;
  * {@link RedisRangeOptions}.
  *
  * <p>The settings for the connection are those of Redis locks: {@code user}, {@code password}, {@code password-file},
- * the same three after {@code sentinel-}, {@code ca}, {@code keystore}, {@code keystore-password} and {@code client}.
+ * {@code sentinel-user}, {@code sentinel-password}, {@code sentinel-password-file}, {@code ca}, {@code keystore},
+ * {@code keystore-password} and {@code client}.
  *
- * <p>The setting {@code key-prefix} stands with a colon before all keys. It is also the default of
- * {@code floor.key-prefix}.
+ * <p>The setting {@code key-prefix} adds a prefix to all Redis keys: with {@code shop}, they begin with {@code shop:}.
+ * Its value is also the default of {@code floor.key-prefix}.
  */
 public final class RedisRangeProvider implements RangeAllocatorProvider {
 

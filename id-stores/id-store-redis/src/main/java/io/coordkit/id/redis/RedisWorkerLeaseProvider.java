@@ -13,10 +13,11 @@ import java.util.Set;
 /**
  * Opens stores of worker numbers for the URIs of a Redis server, of sentinels or of a cluster. The settings for the
  * connection are those of Redis locks, with {@code worker-} before each key: {@code user}, {@code password},
- * {@code password-file}, the same three after {@code sentinel-}, {@code ca}, {@code keystore},
- * {@code keystore-password} and {@code client}.
+ * {@code password-file}, {@code sentinel-user}, {@code sentinel-password}, {@code sentinel-password-file}, {@code ca},
+ * {@code keystore}, {@code keystore-password} and {@code client}.
  *
- * <p>The setting {@code worker-key-prefix} stands with a colon before all keys.
+ * <p>The setting {@code worker-key-prefix} adds a prefix to all Redis keys: with {@code shop}, they begin with
+ * {@code shop:}.
  */
 public final class RedisWorkerLeaseProvider implements WorkerLeaseProvider {
 

@@ -54,9 +54,9 @@ import javax.sql.DataSource;
  * call tries again after a random pause, for at most 10 s. No database lock is held between the two statements. If
  * another program has locked the row, the call fails after about 3 s.
  *
- * <p>Each statement commits by itself, never in a transaction of the caller. A call waits 10 s for an answer, unless the
- * data source sets another limit. Of a large pool, the allocator keeps a spare connection until it is closed; see
- * {@code docs/production/databases.md}.
+ * <p>Each statement commits by itself, never in a transaction of the caller. A call waits 10 s for an answer, unless
+ * the data source sets another limit. If the pool is large enough, the allocator keeps one of its connections in
+ * reserve until the allocator is closed; see {@code docs/production/databases.md}.
  *
  * <p>Thread-safe. {@link #close} does not close the data source.
  */

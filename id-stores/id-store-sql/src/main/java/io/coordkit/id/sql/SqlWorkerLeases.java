@@ -37,8 +37,8 @@ import javax.sql.DataSource;
  * repeated before the window ends. The window is the time that a generator reserves in advance (10 s by default). If the
  * data source sets a limit of its own, that limit applies; keep it much shorter than the window.
  *
- * <p>The returned sources are thread-safe. They do not close the data source. Of a large pool, they keep a spare
- * connection until they are closed; see {@code docs/production/databases.md}.
+ * <p>The returned sources are thread-safe. They do not close the data source. If the pool is large enough, they keep
+ * one of its connections in reserve until they are closed; see {@code docs/production/databases.md}.
  */
 public final class SqlWorkerLeases {
     static final String TABLE = "coordkit_worker_lease";
