@@ -14,6 +14,8 @@ plugins:
       separator: '[\s\-.,()]+' # so that "ttl" finds coordkit.locks.ttl
 extra_css:
   - site.css
+extra_javascript:
+  - message-search.js
 markdown_extensions:
   - tables
   - pymdownx.highlight

@@ -100,6 +100,7 @@ def main():
         if not place(file).exists():
             stage(file, linked)
     shutil.copy(HERE / "site.css", PAGES)
+    shutil.copy(HERE / "message-search.js", PAGES)
     shutil.copytree(ROOT / "target/reports/apidocs", PAGES / "javadoc")
     for licence in list((PAGES / "javadoc").rglob("*.md")):  # of Javadoc's scripts; they are no pages
         licence.rename(licence.with_suffix(".txt"))
@@ -107,7 +108,7 @@ def main():
         "INHERIT": str(HERE / "mkdocs.yml"),
         "docs_dir": "pages",
         "site_dir": "../site",
-        "hooks": [str(HERE / "search_filter.py")],
+        "hooks": [str(HERE / "search_filter.py"), str(HERE / "passages.py")],
         "nav": menu(),
     }
     (INPUT / "mkdocs.yml").write_text(json.dumps(settings, indent=2), "utf-8")
