@@ -50,6 +50,10 @@ coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators
 docs: javadoc ## build the manual as a site in target/site, with search and the Javadoc; needs Material for MkDocs
 	scripts/site/build
 
+.PHONY: docs-test
+docs-test: ## test the search and the pictures of the built site in Chromium; run make docs first
+	scripts/site/test
+
 javadoc: ## write the API reference of all library modules to target/reports/apidocs
 	$(MVN) -q -Dmaven.test.skip=true -pl '!samples,!tools/coordctl' package javadoc:aggregate
 
