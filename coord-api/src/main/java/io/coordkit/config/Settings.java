@@ -45,7 +45,7 @@ public final class Settings {
     private final @Nullable PartContext context;
 
     /**
-     * @param prefix Creates settings from a map.
+     * Creates settings from a map.
      *
      * @param prefix the common beginning of the full keys, such as {@code coordkit.locks.}, for error messages. It is
      *     empty or ends in a dot

@@ -27,7 +27,7 @@ public class IdUnavailableException extends CoordException {
     }
 
     /**
-     * @param lasting Creates an exception for a tag, and says whether a retry can help.
+     * Creates an exception for a tag, and says whether a retry can help.
      *
      * @param lasting see {@link #isLasting()}
      */

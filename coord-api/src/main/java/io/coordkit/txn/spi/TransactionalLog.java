@@ -47,7 +47,7 @@ public interface TransactionalLog extends TxnLog {
         private static final long serialVersionUID = 1L;
 
         /**
-         * @param cause Creates the exception for a transaction.
+         * Creates the exception for a transaction.
          *
          * @param cause the exception that the work threw
          */

@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBean(name = CoordkitAutoConfiguration.PARTS)
 public class ParticipantAutoConfiguration {
 
-    /** Leaves beans of steps alone if the application seems to pass them to its own {@link Coordkit#on}. */
+    /** Ignores beans of steps if the application seems to pass them to its own {@link io.coordkit.Coordkit#on}. */
     @Bean
     ServedParticipants coordkitServedParticipants(ConfigurableListableBeanFactory beans, Environment environment) {
         boolean hasLog = beans.containsBean(BeanNames.TCC)
