@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
 final class EtcdLockBackend implements LockBackend {
     private static final Logger log = LoggerFactory.getLogger(EtcdLockBackend.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(3);
+    /** The first query also loads gRPC, which can take more than ten seconds with a small share of a processor. */
+    private static final int START_ATTEMPTS = 7;
+
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
     private static final LockGuarantees GUARANTEES = new LockGuarantees(
             "etcd",
@@ -101,7 +104,10 @@ final class EtcdLockBackend implements LockBackend {
             GetOption count = GetOption.builder().withCountOnly(true).build();
             try {
                 var unused = new EtcdLockCalls(START_LIMIT)
-                        .call("first query", () -> client.getKVClient().get(layout.allMutexes(), count))
+                        .call(
+                                "first query",
+                                START_ATTEMPTS,
+                                () -> client.getKVClient().get(layout.allMutexes(), count))
                         .join();
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;

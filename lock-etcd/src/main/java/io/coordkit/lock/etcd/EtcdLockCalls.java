@@ -40,8 +40,13 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
      * @param what the name of the call in messages
      */
     <T> CompletableFuture<T> call(String what, Supplier<CompletableFuture<T>> attempt) {
+        return call(what, ATTEMPTS, attempt);
+    }
+
+    /** The same with another number of attempts. */
+    <T> CompletableFuture<T> call(String what, int attempts, Supplier<CompletableFuture<T>> attempt) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        attempt(what, attempt, ATTEMPTS, result);
+        attempt(what, attempt, attempts, result);
         return result;
     }
 
@@ -49,9 +54,7 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
      * As {@link #call}, but with only one attempt. For calls that would return another answer if they were repeated.
      */
     <T> CompletableFuture<T> callOnce(String what, Supplier<CompletableFuture<T>> attempt) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        attempt(what, attempt, 1, result);
-        return result;
+        return call(what, 1, attempt);
     }
 
     private <T> void attempt(

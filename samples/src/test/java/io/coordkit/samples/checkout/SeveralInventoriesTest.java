@@ -33,7 +33,6 @@ class SeveralInventoriesTest {
 
     private static final Duration DRAIN = Duration.ofMinutes(2);
     private static final int SOME = 10;
-    private static final int STARTS = 3;
 
     private static final Lifetime LIFETIME = new Lifetime();
     private static final Set<String> PLACED = new HashSet<>();
@@ -49,26 +48,14 @@ class SeveralInventoriesTest {
         INVENTORY.addAll(options(directory, database.createDatabase("several_inventory"), store));
         INVENTORY.addAll(
                 List.of("--port=0", "--products=" + Launched.PRODUCTS, "--order=" + order, "--register=" + store));
-        elsewhere = inventoryElsewhere(directory);
+        elsewhere = LIFETIME.owns(Launched.start(InventoryMain.class, directory, INVENTORY.toArray(String[]::new)));
+        elsewhere.port();
         HERE.add(inventory());
         HERE.add(inventory());
         List<String> arguments = options(directory, database.createDatabase("several_orders"), store);
         arguments.addAll(List.of("--port=" + order.replaceFirst(".*:", ""), "--inventory=" + store + "/inventory"));
         LIFETIME.owns(RunningService.start(new OrderMain(), arguments));
         client = new OrderClient(Target.parse("order", order).channel(LIFETIME), order);
-    }
-
-    /** A new process has 3 s for its first answer from etcd. On a busy machine, loading gRPC alone can take longer. */
-    private static Launched inventoryElsewhere(Path directory) throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            Launched process =
-                    LIFETIME.owns(Launched.start(InventoryMain.class, directory, INVENTORY.toArray(String[]::new)));
-            Launched.await(() -> !process.isAlive() || !process.out().isEmpty());
-            if (attempt == STARTS || !process.err().toString().contains("did not answer a first query")) {
-                process.port();
-                return process;
-            }
-        }
     }
 
     private static RunningService inventory() {
