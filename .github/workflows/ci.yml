@@ -1,3 +1,4 @@
+# The steps of .ci/run, side by side. The jobs in a Debian container install their programs from its packages.
 name: CI
 
 on:
@@ -8,35 +9,109 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 jobs:
-  checks:
+  lint:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    # The scripts install the servers from Debian's packages, as root. They also start a Docker daemon, which needs privileges
-    # and a volume.
-    container:
-      image: debian:12
-      options: --privileged --init
-      volumes:
-        - /var/lib/docker
+    timeout-minutes: 30
     steps:
-      - name: Install the tools
-        run: |
-          apt-get update -qq
-          apt-get install -y -qq ca-certificates curl git make maven openjdk-17-jdk-headless
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Install the newest JDK, on which some tests run again
-        id: newest
-        uses: actions/setup-java@v4
+      - uses: ./.github/actions/prepare
+      - run: make lint
+
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:12
+      options: --init --shm-size=7g
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git make unzip zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: make test
+      - if: ${{ !cancelled() }}
+        uses: ./.github/actions/reports
+        with:
+          name: test
+
+  platforms:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      image: debian:12
+      options: --init --shm-size=7g
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git make unzip zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: make test-platforms
+      - if: ${{ !cancelled() }}
+        uses: ./.github/actions/reports
+        with:
+          name: platforms
+
+  conformance:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: sudo .ci/install pgbouncer pgbouncer
+      - run: make conformance CONFORMANCE=--short
+      - if: ${{ !cancelled() }}
+        uses: ./.github/actions/reports
+        with:
+          name: conformance
+
+  demos:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: make demo
+      - run: make compose-demo
+
+  docs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      image: debian:12
+      options: --init --shm-size=7g
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git make unzip zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: make docs
+      - run: make docs-test
+
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25
-      - name: Run all checks
-        env:
-          NEWEST_JAVA_HOME: ${{ steps.newest.outputs.path }}
-          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
-        run: |
-          git config --global --add safe.directory "$PWD"
-          PATH="$JAVA_HOME/bin:$PATH" .ci/run
+          java-version: 17
+          cache: maven
+      - shell: cmd
+        run: mvnw.cmd -B package -Dmaven.test.skip=true
