@@ -1,12 +1,16 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check test conformance soak faults bench coordctl format settings docs javadoc release
+.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults bench coordctl format settings docs javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-demo: ## run the order-checkout sample without external servers, and kill a service in the middle
+# If there is no Maven and the wrapper cannot download one, root on Debian gets the system's package.
+maven:
+	@$(MVN) --version >/dev/null || .ci/install mvn maven
+
+demo: maven ## run the order-checkout sample without external servers, and kill a service in the middle
 	samples/checkout --kill-inventory
 	samples/checkout --kill-inventory --tx=2pc
 
@@ -16,9 +20,16 @@ compose-demo: ## run the sample in containers, with MySQL, Redis and etcd
 check: ## lint the changed modules, and run the quick tests that need no server; MODULE=lock-redis checks one module
 	scripts/check $(MODULE)
 
-test: ## run the linter and all tests on one server of each kind; MODULE=lock-redis runs those of one module
+lint: ## check the format, warnings, null safety and the released API; MODULE=lock-redis checks one module
+	scripts/build-for-tests --lint $(if $(MODULE),:$(notdir $(MODULE:/=)))
+
+test: maven ## test every rule on one server of each kind; MODULE=lock-redis tests one module
+	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
+	$(if $(MODULE),,WITHOUT_MODULES='@newest|boot3-starter') scripts/run-tests $(MODULE)
+
+test-platforms: ## repeat the starter's tests with Spring Boot 3, and the tests of virtual threads on the newest JDK
 	scripts/install-test-servers
-	scripts/run-tests --lint $(MODULE)
+	scripts/run-tests coord-spring-boot3-starter coord-memory@newest coord-spring-boot-starter@newest
 
 conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)

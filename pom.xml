@@ -822,7 +822,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The checks of make test and make check: format, warnings, Error Prone, NullAway, versions, and the released API. -->
+    <!-- The checks of make lint and make check: format, warnings, Error Prone, NullAway, versions, and the released API. -->
     <profile>
       <id>lint</id>
       <build>

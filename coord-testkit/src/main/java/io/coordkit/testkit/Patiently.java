@@ -89,16 +89,13 @@ public final class Patiently {
     /**
      * Waits until the store has renewed a lock once more.
      *
-     * @throws TooLate if the lock is not renewed within a minute, or is lost before
+     * @throws TooLate if the lock is not renewed within a minute
+     * @throws LockLostException if the lock is lost before
      */
     public static void awaitRenewal(Hold hold) {
         AtomicReference<Duration> last = new AtomicReference<>(hold.remaining());
         await("a renewal of " + hold.name(), MAX_WAIT, () -> {
-            try {
-                hold.check();
-            } catch (LockLostException e) {
-                throw new TooLate("Not in time: a renewal of " + hold.name(), e);
-            }
+            hold.check();
             Duration remaining = hold.remaining();
             return remaining.compareTo(last.getAndSet(remaining)) > 0;
         });

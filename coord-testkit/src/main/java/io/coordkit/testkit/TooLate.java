@@ -5,9 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a test if an expected event has not happened in time. On a busy machine this alone does not prove an error,
- * so {@code scripts/run-tests} runs such a test again, alone. An event that must not happen is different: it makes the
- * test fail with another exception, however late it comes.
+ * Thrown by a test if an expected event has not happened in time, such as the renewal of a lock. For a wrong result,
+ * such as a second holder, a test throws another error. Both fail the test, but only this one can be caused by a machine
+ * that stood still.
  */
 public final class TooLate extends AssertionError {
     private static final long serialVersionUID = 1L;

@@ -19,6 +19,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestInstancePostProcessor;
@@ -35,25 +36,26 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LockContractSelfTest {
     private static final ReadWriteLock MACHINE = new ReentrantReadWriteLock();
 
+    @Test
+    void withoutAFault_noRuleFails() {
+        assertThat(alongside(MACHINE.writeLock(), () -> ContractRun.brokenRules(Broken.class, LockFault.NONE.name())))
+                .isEmpty();
+    }
+
     @ParameterizedTest
-    @EnumSource(LockFault.class)
+    @EnumSource(value = LockFault.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Execution(ExecutionMode.CONCURRENT)
     void fault_isCaughtByItsOwnRule(LockFault planted) {
         Set<String> broken = alongside(
-                MACHINE.readLock(),
-                () -> planted == LockFault.NONE
-                        ? ContractRun.brokenRules(Broken.class, planted.name())
-                        : ContractRun.brokenRules(Broken.class, planted.name(), planted.rule()));
-        if (planted != LockFault.NONE) {
-            // Some faults last only for milliseconds, and a busy machine may look too late.
-            for (int again = 0; again < 2 && !broken.contains(planted.rule()); again++) {
-                broken.addAll(alongside(
-                        MACHINE.writeLock(),
-                        () -> ContractRun.brokenRules(Broken.class, planted.name(), Set.of(planted.rule()))));
-            }
-            assertThat(broken).contains(planted.rule());
-            broken.remove(planted.rule());
+                MACHINE.readLock(), () -> ContractRun.brokenRules(Broken.class, planted.name(), planted.rule()));
+        // Some faults last only for milliseconds, and a busy machine may look too late.
+        for (int again = 0; again < 2 && !broken.contains(planted.rule()); again++) {
+            broken.addAll(alongside(
+                    MACHINE.writeLock(),
+                    () -> ContractRun.brokenRules(Broken.class, planted.name(), Set.of(planted.rule()))));
         }
+        assertThat(broken).contains(planted.rule());
+        broken.remove(planted.rule());
         broken.removeAll(planted.mayShowIn());
         // In parallel, tests can delay each other until TTLs expire. So rules that failed unexpectedly are repeated
         // alone.

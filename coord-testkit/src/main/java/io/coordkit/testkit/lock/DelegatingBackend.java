@@ -25,7 +25,6 @@ import java.util.function.UnaryOperator;
 final class DelegatingBackend implements LockBackend {
     private final LockBackend backend;
     private final AtomicInteger renewals = new AtomicInteger();
-    private final AtomicInteger failedRenewals = new AtomicInteger();
     private volatile boolean renewalsCut;
     private volatile boolean allCut;
     private volatile boolean throwing;
@@ -112,11 +111,6 @@ final class DelegatingBackend implements LockBackend {
         return renewals.get();
     }
 
-    /** How many renewals have reached the real backend, and have failed there. */
-    int failedRenewals() {
-        return failedRenewals.get();
-    }
-
     @Override
     public LockGuarantees guarantees() {
         return backend.guarantees();
@@ -151,10 +145,8 @@ final class DelegatingBackend implements LockBackend {
                 due.stream().map(one -> ((Cuttable) one).candidacy).toList());
         for (int i = 0; i < due.size(); i++) {
             Candidacy candidacy = due.get(i);
-            var unused = renewals.get(i).whenComplete((renewal, failure) -> {
-                if (failure != null) {
-                    failedRenewals.incrementAndGet();
-                } else if (renewal instanceof Renewal.Extended) {
+            var unused = renewals.get(i).thenAccept(renewal -> {
+                if (renewal instanceof Renewal.Extended) {
                     onRenewed.accept(candidacy);
                 }
             });

@@ -13,7 +13,6 @@ import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.testkit.Rule;
-import io.coordkit.testkit.TooLate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +30,7 @@ abstract class ExtensionRules extends LeaseRules {
         Mutex others = client(LONG_TTL).mutex(name);
         Hold hold = client(LONG_TTL).mutex(name).withLease(shortTtl()).acquire(patience());
         long token = hold.token();
-        extendInTime(hold, ZERO, LONG_TTL.dividedBy(2));
+        hold.extend(ZERO, LONG_TTL.dividedBy(2));
         hold.extend(LONG_TTL);
         TimeUnit.MILLISECONDS.sleep(shortTtl().multipliedBy(3).dividedBy(2).toMillis());
         assertThat(others.tryAcquire()).as("after the old end").isEmpty();
@@ -40,15 +39,6 @@ abstract class ExtensionRules extends LeaseRules {
         hold.closeAndWait(patience());
         try (Hold next = acquireSoon(others)) {
             assertThat(next.token()).isGreaterThan(token);
-        }
-    }
-
-    /** Extends a short lease. If the machine pauses until the lease is over, the test proves nothing. */
-    private static void extendInTime(Hold hold, Duration atLeast, Duration atMost) throws InterruptedException {
-        try {
-            hold.extend(atLeast, atMost);
-        } catch (LockLostException e) {
-            throw new TooLate("The lease of '" + hold.name() + "' ended before it was extended", e);
         }
     }
 

@@ -13,7 +13,6 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
-import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.sql.InSurroundings;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -128,7 +127,7 @@ abstract class HoldingRules extends LockContract {
         Mutex other = client(ttl).mutex(name);
         try (Hold held = mine.acquire(patience())) {
             Optional<Hold> taken = other.tryAcquire(ttl.multipliedBy(2));
-            requireStillHeld(held);
+            held.check();
             assertThat(taken).isEmpty();
         }
     }
@@ -266,28 +265,15 @@ abstract class HoldingRules extends LockContract {
         System.out.println("L27: " + threads + " more threads with " + manyNames() + " locks");
         assertThat(threads).as("threads more than before").isLessThan(threadsOfOthers() + manyNames() / 10);
         assertThat(held).hasSize(manyNames());
-        held.values().forEach(hold -> checkUnlessSilent(hold, watched));
+        held.values().forEach(Hold::check);
 
         LockClient next = client(LONG_ENOUGH_FOR_MANY);
         inCrowd(number -> {
             try (Hold hold = Objects.requireNonNull(held.get(name + ":" + number))) {
-                checkUnlessSilent(hold, watched);
+                hold.check();
             }
             next.mutex(name + ":" + number).acquire(patience()).close();
         });
-    }
-
-    /** A lock must expire while its store does not answer. Then the store is late, and the backend is not wrong. */
-    private static void checkUnlessSilent(Hold hold, DelegatingBackend watched) {
-        try {
-            hold.check();
-        } catch (LockLostException lost) {
-            if (watched.failedRenewals() > 0
-                    && String.valueOf(lost.getMessage()).contains("no renewal succeeded")) {
-                throw new TooLate(watched.failedRenewals() + " renewals failed. " + lost.getMessage(), lost);
-            }
-            throw lost;
-        }
     }
 
     /** A task that runs once for each of many numbers. */

@@ -54,7 +54,7 @@ abstract class LeaseRules extends ReadWriteAdminRules {
         connection.cutAll();
         TimeUnit.MILLISECONDS.sleep(shortTtl().multipliedBy(3).dividedBy(2).toMillis());
         Optional<Hold> taken = others.tryAcquire();
-        requireStillHeld(hold);
+        hold.check();
         assertThat(taken).as("after the TTL").isEmpty();
         assertThat(connection.renewals()).isZero();
         others.acquire(patience()).close();

@@ -163,7 +163,7 @@ abstract class LockContract {
     /**
      * Waits for an expected event.
      *
-     * @throws TooLate if the event does not come in time. The test then counts as late
+     * @throws TooLate if the event does not come in time
      */
     static void await(String event, CountDownLatch latch, Duration within) throws InterruptedException {
         if (!latch.await(within.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -182,21 +182,9 @@ abstract class LockContract {
     }
 
     /**
-     * Checks that a lock has not expired. If the machine pauses for longer than a short TTL, the lock is not renewed in
-     * time. The result of the test then proves nothing.
-     *
-     * @throws TooLate if the lock was lost
-     */
-    static void requireStillHeld(Hold hold) {
-        if (!hold.isHeld()) {
-            throw new TooLate("The lock '" + hold.name() + "' was lost before the end of the check", null);
-        }
-    }
-
-    /**
      * Checks that an attempt to acquire a lock fails because the lock stays busy.
      *
-     * @throws LockUnreachableException if the store did not answer during the wait. The test then counts as late
+     * @throws LockUnreachableException if the store did not answer during the wait
      */
     static AbstractThrowableAssert<?, ? extends Throwable> assertStaysBusy(ThrowingCallable attempt) {
         Throwable failure = catchThrowable(attempt);

@@ -86,7 +86,7 @@ abstract class OutageRules extends AnswerRules {
         CompletableFuture<Long> lostAt = new CompletableFuture<>();
         held.onLost(() -> lostAt.complete(System.nanoTime()));
         long deadline = System.nanoTime() + held.remaining().toNanos();
-        requireStillHeld(held);
+        held.check();
         store.stop();
         Duration early = ofNanos(deadline - lostAt.get(ttl.toMillis() * 5, TimeUnit.MILLISECONDS));
         assertThat(early).as("time from the loss to the deadline").isLessThan(ofMillis(1));

@@ -1,5 +1,6 @@
 package io.coordkit.testkit.server;
 
+import io.coordkit.testkit.internal.ServerTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.api.model.ContainerConfig;
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.internal.ServerTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.coordkit.testkit.server;
 
+import io.coordkit.testkit.internal.ServerTimeoutException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -9,10 +9,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
-import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.testkit.Patiently;
-import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
 import java.util.List;
@@ -167,20 +165,11 @@ class RedlockRestartTest {
                 int node = i;
                 three.server(i).restart();
                 Patiently.await("node " + i + " votes again", PATIENCE, () -> vote.equals(three.voteOf(node, "sku")));
-                requireRenewed(hold);
+                hold.check();
             }
             Optional<Hold> another = other.mutex("sku").tryAcquire(ofSeconds(5));
-            requireRenewed(hold);
-            assertThat(another).isEmpty();
-        }
-    }
-
-    /** The TTL is short, because each restarted node waits that long. So a busy machine may renew the lock too late. */
-    private static void requireRenewed(Hold hold) {
-        try {
             hold.check();
-        } catch (LockLostException e) {
-            throw new TooLate("a renewal within " + TTL, e);
+            assertThat(another).isEmpty();
         }
     }
 

@@ -75,7 +75,7 @@ final class Customers implements AutoCloseable {
         assertNoneCancelled();
     }
 
-    /** On a slow machine, an order can miss its time limit. If the services were at fault, the repeated test fails too. */
+    /** Tells an order that has missed its time limit from one that was wrongly cancelled. */
     private void assertNoneCancelled() {
         Map<String, CancelKind> cancelled = cancelled();
         if (cancelled.containsValue(CancelKind.TIMED_OUT) || cancelled.containsValue(CancelKind.BUSY)) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.checkout.CheckoutMain;
 import io.coordkit.samples.service.Program;
-import io.coordkit.testkit.TooLate;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -29,15 +28,6 @@ class ScenariosTest {
     @FieldSource("io.coordkit.samples.scenarios.Scenarios#ALL")
     void everyScenario_endsAsPromised(Scenario scenario) throws Exception {
         int exit = ScenarioCommand.run(List.of(scenario), out);
-        if (exit != 0) {
-            // Orders have short time limits. If the machine stands still for seconds, an order can miss them.
-            String first = printed();
-            bytes.reset();
-            exit = ScenarioCommand.run(List.of(scenario), out);
-            if (exit == 0) {
-                throw new TooLate("The scenario passed only at the second try: " + first, null);
-            }
-        }
 
         assertThat(exit).as(printed()).isZero();
         assertThat(printed())
