@@ -28,7 +28,7 @@ public record OldRows(
         return new OldRows(table, key, condition, arguments, " ORDER BY " + timeColumn);
     }
 
-    /** Deletes all these rows, and returns their number. */
+    /** Deletes all these rows at once, and returns their number. Only for few rows; others need a {@code Purge}. */
     public int deleteAll(Statements sql) throws SQLException {
         int all = 0;
         int deleted;

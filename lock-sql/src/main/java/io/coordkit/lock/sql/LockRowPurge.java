@@ -1,10 +1,12 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.Purge;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -17,17 +19,22 @@ import org.slf4j.LoggerFactory;
 final class LockRowPurge {
     private static final Backoff FIRST = Backoff.between(Duration.ZERO, Duration.ofMinutes(1));
     private static final Backoff NEXT = Backoff.between(Duration.ofHours(4), Duration.ofHours(8));
-    private static final int AT_ONCE = 1_000;
     private static final Logger log = LoggerFactory.getLogger(LockRowPurge.class);
 
     private final SqlDatabase database;
     private final OldRows rows;
+    private final Purge purge;
+    private final BackgroundLoop loop;
     private final AtomicLong dueAt = new AtomicLong();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private volatile boolean isRunning;
 
-    LockRowPurge(SqlDatabase database, OldRows rows) {
+    LockRowPurge(SqlDatabase database, OldRows rows, Threads threads) {
         this.database = database;
         this.rows = rows;
+        this.purge = new Purge("Old rows of locks", System::nanoTime, this::deleteBatch);
+        this.loop = new BackgroundLoop(
+                threads, "coordkit-lock-sql-purge", "A purge failed", Duration.ofSeconds(1), this::run);
         dueIn(FIRST.after(1));
     }
 
@@ -36,39 +43,40 @@ final class LockRowPurge {
         dueAt.set(System.nanoTime() + time.toNanos());
     }
 
-    /** Begins to delete the rows if it is time for that. Does not wait. */
-    void deleteIfDue() {
-        var unused = deleteIfDue(System.nanoTime());
-    }
-
     /**
-     * Returns a future that completes when the rows are deleted, or the attempt has failed.
+     * Counts a grant, which may have added a row. Begins to delete the rows if it is time for that. Does not wait.
      *
      * @param now by {@link System#nanoTime}
      */
-    CompletableFuture<Void> deleteIfDue(long now) {
+    void granted(long now) {
+        purge.added(1);
         long due = dueAt.get();
-        CompletableFuture<Void> done = new CompletableFuture<>();
         if (now - due >= 0 && dueAt.compareAndSet(due, now + NEXT.after(1).toNanos())) {
-            deleteRest(done);
-        } else {
-            done.complete(null);
+            isRunning = true;
+            loop.runWhile(this::isRunning);
         }
-        return done;
     }
 
-    /** Each part is a call of its own, so that requests get their turn in between. */
-    private void deleteRest(CompletableFuture<Void> done) {
-        var unused = database.call(session -> rows.deleteSome(session, AT_ONCE)).whenComplete((deleted, failure) -> {
-            if (failure == null && deleted == AT_ONCE) {
-                deleteRest(done);
-                return;
-            }
-            if (failure != null) {
-                report(failure);
-            }
-            done.complete(null);
-        });
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    void stop() {
+        loop.stop();
+    }
+
+    private void run() {
+        isRunning = purge.runIn(loop);
+    }
+
+    /** Each batch is a call of its own, so that requests get their turn in between. */
+    private int deleteBatch() {
+        return database.call(session -> rows.deleteSome(session, Purge.BATCH))
+                .exceptionally(failure -> {
+                    report(failure);
+                    return 0;
+                })
+                .join();
     }
 
     private void report(Throwable failure) {

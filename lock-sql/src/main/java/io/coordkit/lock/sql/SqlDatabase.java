@@ -54,7 +54,7 @@ final class SqlDatabase implements AutoCloseable {
                 new SqlLockCalls(client.executor(NAME + "-renewals", 1), place, SqlFailureKind::isContention),
                 new SqlLockCalls(client.executor(NAME + "-locked-rows", 1), place, SqlFailureKind.CONFLICT::equals));
         this.waiters = new SqlWakeups(this, rows, statements, client.threads());
-        this.rowPurge = new LockRowPurge(this, rows.old());
+        this.rowPurge = new LockRowPurge(this, rows.old(), client.threads());
         this.onClose = onClose;
     }
 
@@ -139,13 +139,14 @@ final class SqlDatabase implements AutoCloseable {
         Answer answer = rows.request(session, request, waits);
         if (answer instanceof Answer.Granted) {
             renewing.keep(session);
-            rowPurge.deleteIfDue();
+            rowPurge.granted(System.nanoTime());
         }
         return answer;
     }
 
     @Override
     public void close() {
+        rowPurge.stop();
         waiters.close();
         renewals.close();
         calls.close();

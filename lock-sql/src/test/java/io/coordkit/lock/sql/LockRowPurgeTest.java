@@ -1,7 +1,6 @@
 package io.coordkit.lock.sql;
 
 import static io.coordkit.lock.sql.Requests.MAX_WAIT;
-import static io.coordkit.lock.sql.Requests.answer;
 import static io.coordkit.lock.sql.Requests.grant;
 import static io.coordkit.lock.sql.Requests.granted;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,8 +21,10 @@ class LockRowPurgeTest {
     private static final long DAY_IN_MICROS = Duration.ofDays(1).toMillis() * 1000;
     private static final String AGE = "UPDATE coordkit_lock SET last_grant = last_grant - " + (DAY_IN_MICROS + 1000);
 
-    private static void deleteAsIfLater(SqlDatabase client, Duration later) throws Exception {
-        answer(client.rowPurge().deleteIfDue(System.nanoTime() + later.toNanos()));
+    static void deleteAsIfLater(SqlDatabase client, Duration later) {
+        client.rowPurge().granted(System.nanoTime() + later.toNanos());
+        Patiently.await(
+                "the end of the purge", MAX_WAIT, () -> !client.rowPurge().isRunning());
     }
 
     private static List<String> names(TestDatabase database) {

@@ -14,7 +14,6 @@ import io.coordkit.testkit.sql.SurroundingsContract;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -80,9 +79,7 @@ class LockSurroundingsTest {
                     "UPDATE coordkit_lock SET holder = 'other', expires_at = " + Long.MAX_VALUE
                             + " WHERE name LIKE 'held-%'");
             try (SqlDatabase database = surroundings.open(LockSurroundingsTest::open)) {
-                database.rowPurge()
-                        .deleteIfDue(System.nanoTime() + TimeUnit.HOURS.toNanos(1))
-                        .get(1, TimeUnit.MINUTES);
+                LockRowPurgeTest.deleteAsIfLater(database, Duration.ofHours(1));
             }
             assertThat(surroundings.query("SELECT holder FROM coordkit_lock"))
                     .hasSize(EACH)

@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase;
 import io.coordkit.CoordException;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.InDoubt;
@@ -55,7 +56,7 @@ final class InDoubtScan {
     private final Scheduler scheduler;
     private final BackgroundLoop loop;
     private final Duration pause;
-    private final RepeatedWarnings warnings;
+    private final Throttle.PerKey warnings;
     /**
      * The threads that commit and roll back branches after a log has answered. Scans have other threads, because a
      * database may take long for each branch.
@@ -94,7 +95,7 @@ final class InDoubtScan {
                 pause,
                 this::scan);
         this.pause = pause;
-        this.warnings = new RepeatedWarnings(scheduler);
+        this.warnings = new Throttle.PerKey(scheduler::nanoTime);
         this.settling = Threads.ofOpener().chores("coordkit-xa-in-doubt-" + database.name(), SETTLED_AT_ONCE);
     }
 
@@ -130,7 +131,7 @@ final class InDoubtScan {
         } catch (RuntimeException e) { // drivers may throw any kind, and the next scan must still run
             failed =
                     new TxnException("The last scan of database '" + database.name() + "' has failed: " + reason(e), e);
-            if (warnings.isDue("scan")) {
+            if (warnings.tryPass("scan")) {
                 log.warn(
                         "Branches in doubt in database '{}' keep their locks, because a scan for them has failed: {}."
                                 + " Retrying every {}",
@@ -178,7 +179,7 @@ final class InDoubtScan {
         failing = reasons.keySet();
         lasting.forEach((name, xids) -> {
             BranchXid oldest = Collections.max(xids, Comparator.comparing(this::age));
-            if (warnings.isDue("log " + name)) {
+            if (warnings.tryPass("log " + name)) {
                 log.warn(
                         "{} has been in doubt in database '{}' for {} and keeps its locks{}: {}. Retrying every {}."
                                 + " {}. To list all branches in doubt, run: {}",

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnException;
@@ -34,6 +35,7 @@ final class OnePhaseCommit {
 
     private final List<OpenDatabase> databases = new ArrayList<>();
     private final Map<OpenDatabase, OnePhaseOutcomes> outcomes = new ConcurrentHashMap<>();
+    private final Map<OpenDatabase, Purge> purges = new ConcurrentHashMap<>();
 
     /**
      * Adds a database. Call this before any transaction runs.
@@ -74,6 +76,7 @@ final class OnePhaseCommit {
     TxnStatus commit(OpenDatabase database, XaBranch branch, CoordinatorEngine coordinator) {
         String gid = branch.xid().gid();
         String reason = "it was decided before";
+        countRow(database);
         try {
             branch.finishBody(); // the transaction's body must not write after the outcome
             if (of(database).commit(branch.session(), gid)) {
@@ -119,6 +122,7 @@ final class OnePhaseCommit {
      * commit is under way, waits for it.
      */
     private TxnStatus abort(OpenDatabase database, String gid, String reason) {
+        countRow(database);
         return ask(database, gid, () -> {
             OnePhaseOutcomes rows = of(database);
             TxnStatus outcome = database.ask(sql -> rows.abort(sql, gid, reason));
@@ -227,18 +231,18 @@ final class OnePhaseCommit {
                 e);
     }
 
-    /** Deletes outcomes that are older than the retention. */
-    void purge(Duration retention) {
-        outcomes.forEach((database, rows) -> {
-            try {
-                int purged = database.ask(sql -> rows.purge(sql, retention));
-                log.debug("{} old outcomes were deleted from database '{}'", purged, database.name());
-            } catch (SQLException | RuntimeException e) { // drivers may throw any kind
-                log.warn(
-                        "Old outcomes could not be deleted from database '{}'. This is tried again later. Cause: {}",
-                        database.name(),
-                        e.getMessage());
-            }
-        });
+    /** Creates a purge of old outcomes for each database. */
+    List<Purge> purges(Duration retention) {
+        for (OpenDatabase database : databases) {
+            purges.put(database, new Purge("Old outcomes of one-phase commits", System::nanoTime, () -> {
+                OnePhaseOutcomes rows = outcomes.get(database);
+                return rows == null ? 0 : database.askUnchecked(sql -> rows.purge(sql, retention));
+            }));
+        }
+        return List.copyOf(purges.values());
+    }
+
+    private void countRow(OpenDatabase database) {
+        Optional.ofNullable(purges.get(database)).ifPresent(purge -> purge.added(1));
     }
 }

@@ -4,6 +4,7 @@ import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.Decision;
@@ -87,11 +88,11 @@ final class OnePhaseOutcomes {
                 gid);
     }
 
-    /** Deletes outcomes that are older than the retention, and returns how many. */
+    /** Deletes a batch of the outcomes that are older than the retention, and returns how many. */
     int purge(Statements sql, Duration retention) throws SQLException {
         String old = "decided_ms < " + sql.dialect().nowMillis() + " - ?";
         return new OldRows(table, List.of("gid"), old, List.of(retention.toMillis()))
                 .oldestFirst("decided_ms")
-                .deleteAll(sql);
+                .deleteSome(sql, Purge.BATCH);
     }
 }

@@ -2,6 +2,8 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.Throttle;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.TxnCommands;
@@ -60,7 +62,7 @@ final class ThreePhaseBranches implements AutoCloseable {
     private final ThreadPoolExecutor answers = Threads.ofOpener().pool("coordkit-xa-answers", ANSWERS_AT_ONCE, QUEUE);
 
     private final Duration askEvery;
-    private final RepeatedWarnings warnings;
+    private final Throttle.PerKey warnings;
     private final LastContacts contacts;
 
     /**
@@ -82,7 +84,7 @@ final class ThreePhaseBranches implements AutoCloseable {
         this.scheduler = scheduler;
         this.threads = threads;
         this.askEvery = askEvery;
-        this.warnings = new RepeatedWarnings(scheduler);
+        this.warnings = new Throttle.PerKey(scheduler::nanoTime);
         // Without a contact, a branch ends by itself after the maximum wait and its transaction's deadline.
         this.contacts =
                 new LastContacts(scheduler::nanoTime, maxWait.multipliedBy(2).plus(TxnProposal.MAX_TIMEOUT));
@@ -273,7 +275,7 @@ final class ThreePhaseBranches implements AutoCloseable {
             deleteFinished();
             contacts.removeOld();
         } catch (RuntimeException e) { // drivers may throw any kind
-            if (warnings.isDue("decisions")) {
+            if (warnings.tryPass("decisions")) {
                 log.warn(
                         "Database '{}' could not list the branches that ended by themselves, so their decisions are"
                                 + " not asked for. Retrying every {}. Cause: {}",
@@ -327,13 +329,12 @@ final class ThreePhaseBranches implements AutoCloseable {
         return rows.alone(limit);
     }
 
-    /**
-     * Deletes rows that are older than the retention. Returns how many of them belonged to branches that had committed
-     * or rolled back by themselves.
-     */
-    int purge(Duration retention) {
-        deleteUnlessPrepared(rows.unchangedSince(retention), name -> rows.deleteUnchangedSince(name, retention));
-        return rows.purge(retention);
+    /** Returns the purge of rows that are older than the retention. Only failures leave such rows. */
+    Purge purge(Duration retention) {
+        return new Purge("Old rows of three-phase commits", System::nanoTime, () -> {
+            deleteUnlessPrepared(rows.unchangedSince(retention), name -> rows.deleteUnchangedSince(name, retention));
+            return rows.purge(retention);
+        });
     }
 
     /** Ignores later answers of the transaction logs. */

@@ -5,9 +5,8 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
-import io.coordkit.txn.TxnException;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.core.internal.DivergedBranches;
-import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.internal.database.BranchName;
@@ -133,15 +132,6 @@ final class ThreePhaseRows {
                 database.ask(sql -> sql.dialect().nowMillis()));
     }
 
-    /** @throws TxnException if the database does not answer */
-    private <T> T ask(OpenDatabase.Question<T> question) {
-        try {
-            return database.ask(question);
-        } catch (SQLException e) {
-            throw new CallFailedException("Database '" + database.name() + "' failed", e);
-        }
-    }
-
     /** The arguments for {@link #ONE}. */
     private static List<String> key(BranchName name) {
         return List.of(name.gid(), name.branch());
@@ -156,7 +146,7 @@ final class ThreePhaseRows {
     State begin(BranchName name, TxnOrigin origin) {
         String insert = "INSERT INTO " + table + " (gid, branch, state, home, coordinator, deadline_ms, changed_ms)"
                 + " VALUES (?, ?, 'C', ?, ?, ?, " + now + ")";
-        return ask(sql -> {
+        return database.askUnchecked(sql -> {
             try {
                 sql.update(insert, key(name), columns(origin));
                 return State.CAN_COMMIT;
@@ -179,7 +169,7 @@ final class ThreePhaseRows {
     boolean claim(BranchName name, TxnOrigin origin) {
         String update = "UPDATE " + table + " SET home = ?, coordinator = ?, deadline_ms = ?" + ONE + UNDECIDED;
         String query = "SELECT 1 FROM " + table + ONE + " AND deadline_ms = ?" + UNDECIDED;
-        return ask(sql -> {
+        return database.askUnchecked(sql -> {
             sql.update(update, columns(origin), key(name));
             // The update's count is no proof: with useAffectedRows=true it is 0 if the row already had these values.
             return sql.first(row -> true, query, key(name), origin.deadline().toEpochMilli())
@@ -188,7 +178,7 @@ final class ThreePhaseRows {
     }
 
     Optional<State> find(BranchName name) {
-        return ask(sql -> state(sql, table, name));
+        return database.askUnchecked(sql -> state(sql, table, name));
     }
 
     static Optional<State> state(Statements sql, QualifiedTable table, BranchName name) throws SQLException {
@@ -201,7 +191,7 @@ final class ThreePhaseRows {
      * and its transaction is undecided.
      */
     boolean preCommit(BranchName name) {
-        return ask(sql -> changeState(sql, name, State.CAN_COMMIT, State.PRE_COMMITTED, "", ""));
+        return database.askUnchecked(sql -> changeState(sql, name, State.CAN_COMMIT, State.PRE_COMMITTED, "", ""));
     }
 
     /**
@@ -210,7 +200,7 @@ final class ThreePhaseRows {
      * state; empty if it has no row.
      */
     Optional<State> undecided(BranchName name) {
-        return ask(sql -> {
+        return database.askUnchecked(sql -> {
             sql.update("UPDATE " + table + " SET changed_ms = " + now + ONE + UNDECIDED, key(name));
             return state(sql, table, name);
         });
@@ -229,7 +219,7 @@ final class ThreePhaseRows {
     boolean endAlone(Inquiry inquiry, State from, Duration silence) {
         String condition = " AND deadline_ms = " + inquiry.origin().deadline().toEpochMilli() + " AND deadline_ms < "
                 + now + " AND changed_ms <= " + now + " - " + silence.toMillis();
-        return ask(
+        return database.askUnchecked(
                 sql -> changeState(sql, BranchName.of(inquiry), from, from.alone(), condition, inquiry.participant()));
     }
 
@@ -248,7 +238,7 @@ final class ThreePhaseRows {
      * if it has no row.
      */
     Optional<State> decide(BranchName name, boolean commit) {
-        return ask(sql -> decide(sql, table, name, commit));
+        return database.askUnchecked(sql -> decide(sql, table, name, commit));
     }
 
     static Optional<State> decide(Statements sql, QualifiedTable table, BranchName name, boolean commit)
@@ -260,7 +250,7 @@ final class ThreePhaseRows {
 
     /** Stores the decision about a branch that has already committed or rolled back by itself. */
     void noteDecision(BranchName name, boolean commit) {
-        ask(sql -> noteDecision(sql, table, name, commit, ""));
+        database.askUnchecked(sql -> noteDecision(sql, table, name, commit, ""));
     }
 
     private static int noteDecision(
@@ -286,7 +276,7 @@ final class ThreePhaseRows {
     }
 
     private void delete(BranchName name, String condition) {
-        ask(sql -> sql.update("DELETE FROM " + table + ONE + " AND " + condition + OPEN, key(name)));
+        database.askUnchecked(sql -> sql.update("DELETE FROM " + table + ONE + " AND " + condition + OPEN, key(name)));
     }
 
     /** Returns some branches whose decision is stored. They may already be committed or rolled back. */
@@ -308,7 +298,8 @@ final class ThreePhaseRows {
     private List<BranchName> open(String condition) {
         String query = "SELECT gid, branch FROM " + table + " WHERE " + condition + OPEN + " ORDER BY changed_ms LIMIT "
                 + AT_ONCE;
-        return ask(sql -> sql.list(row -> new BranchName(row.getString("gid"), row.getString("branch")), query));
+        return database.askUnchecked(
+                sql -> sql.list(row -> new BranchName(row.getString("gid"), row.getString("branch")), query));
     }
 
     /**
@@ -319,7 +310,7 @@ final class ThreePhaseRows {
     List<Inquiry> withoutDecision() {
         String query = "SELECT * FROM " + table + " WHERE state IN ('Y', 'N') AND decided IS NULL ORDER BY "
                 + database.server().randomOrder() + " LIMIT " + AT_ONCE;
-        return ask(sql -> sql.list(this::inquiry, query));
+        return database.askUnchecked(sql -> sql.list(this::inquiry, query));
     }
 
     private Inquiry inquiry(ResultSet row) throws SQLException {
@@ -340,7 +331,7 @@ final class ThreePhaseRows {
     /** The branches that have committed or rolled back by themselves, the latest first. */
     List<LoneEnding> alone(int limit) {
         String query = "SELECT * FROM " + table + " WHERE state IN ('Y', 'N') ORDER BY changed_ms DESC LIMIT " + limit;
-        return ask(sql -> sql.list(ThreePhaseRows::ending, query));
+        return database.askUnchecked(sql -> sql.list(ThreePhaseRows::ending, query));
     }
 
     private static LoneEnding ending(ResultSet row) throws SQLException {
@@ -354,11 +345,13 @@ final class ThreePhaseRows {
     }
 
     /**
-     * Deletes the rows of branches that have committed or rolled back by themselves, if their decision has been known
+     * Deletes a batch of the branches that have committed or rolled back by themselves, if their decision has been known
      * for that long.
      */
     int purge(Duration retention) {
         String old = "state IN ('Y', 'N') AND decided_ms < " + now + " - ?";
-        return ask(new OldRows(table, List.of("gid", "branch"), old, List.of(retention.toMillis()))::deleteAll);
+        return database.askUnchecked(
+                sql -> new OldRows(table, List.of("gid", "branch"), old, List.of(retention.toMillis()))
+                        .deleteSome(sql, Purge.BATCH));
     }
 }

@@ -6,6 +6,7 @@ import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.AbortCause;
@@ -29,7 +30,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,12 +94,11 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         this.onePhase = onePhase;
         this.scans = scans;
         this.scheduler = scheduler;
-        this.purges = new BackgroundLoop(
+        this.purges = Purge.loop(
                 Threads.ofOpener(),
                 "coordkit-2pc-purge",
-                "Old outcomes of one-phase commits could not be deleted",
                 PURGE_EVERY,
-                this::purge);
+                onePhase == null ? List.of() : onePhase.purges(coordinator.retention()));
     }
 
     /** Starts the configuration of a coordinator. */
@@ -158,10 +157,6 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     @Override
     public List<InDoubt> inDoubt() {
         return scans.stream().flatMap(scan -> scan.waiting().stream()).toList();
-    }
-
-    private void purge() {
-        Objects.requireNonNull(onePhase).purge(engine().retention());
     }
 
     /**

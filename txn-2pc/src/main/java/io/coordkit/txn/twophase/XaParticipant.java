@@ -6,8 +6,8 @@ import io.coordkit.CoordException;
 import io.coordkit.StepHook;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.hook.HookRunner;
-import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.InDoubt;
@@ -84,14 +84,13 @@ public final class XaParticipant<P> implements BranchEndpoint {
     private static final Duration PURGE_EVERY = Duration.ofMinutes(10);
 
     private final OpenDatabase database;
-    private final XaGuard guard;
-    private final Duration retention;
     private final SystemScheduler scheduler;
     private final ThreadPoolExecutor threads;
     private final @Nullable ThreePhaseBranches threePhase;
     private final BranchVotes votes;
     private final ParticipantCompletion completion;
     private final InDoubtScan scan;
+    private final Purge guardPurge;
     private final BackgroundLoop purges;
     private final @Nullable TryLocks locks;
 
@@ -115,8 +114,8 @@ public final class XaParticipant<P> implements BranchEndpoint {
 
     private XaParticipant(OpenDatabase database, Builder<P> parts) throws SQLException {
         this.database = database;
-        this.guard = XaGuard.open(database);
-        this.retention = parts.retention;
+        XaGuard guard = XaGuard.open(database);
+        Duration retention = parts.retention;
         this.scheduler = new SystemScheduler("coordkit-xa-participant-timer");
         this.threads = Threads.ofOpener().chores("coordkit-xa-participant", CHORES);
         Map<String, InquiryEndpoint> asked = NonBlockingInquiries.of(parts.homes, scheduler);
@@ -131,12 +130,14 @@ public final class XaParticipant<P> implements BranchEndpoint {
                 new ParticipantCompletion(database, guard, codes, votes, parts.readOnly, retention, threePhase);
         this.scan = new InDoubtScan(
                 database, new ParticipantInDoubt(database, codes, asked, threePhase), scheduler, parts.askEvery);
-        this.purges = new BackgroundLoop(
+        // The retention counts from the transaction's deadline. The work may be done up to MAX_TIMEOUT earlier.
+        this.guardPurge = new Purge(
+                "Old XA guard rows", System::nanoTime, () -> guard.purge(retention.plus(TxnProposal.MAX_TIMEOUT)));
+        this.purges = Purge.loop(
                 Threads.ofOpener(),
                 "coordkit-xa-purge",
-                "Database '" + database.name() + "': rows older than " + retention + " could not be deleted",
                 PURGE_EVERY,
-                this::purge);
+                threePhase == null ? List.of(guardPurge) : List.of(guardPurge, threePhase.purge(retention)));
         this.locks = parts.locking == null
                 ? null
                 : new TryLocks(parts.locking, Threads.ofOpener(), parts.database.maxConnections(), scheduler::nanoTime);
@@ -173,6 +174,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
     }
 
     private CompletionStage<BranchReply> vote(BranchCall call) {
+        guardPurge.added(1);
         return locks == null
                 ? votes.vote(call, null)
                 : locks.around(call, holds -> votes.vote(call, holds).thenApply(TryReply::of))
@@ -203,20 +205,6 @@ public final class XaParticipant<P> implements BranchEndpoint {
             throw new IllegalArgumentException("limit must be 1 or greater, was " + limit);
         }
         return threePhase == null ? List.of() : threePhase.alone(limit);
-    }
-
-    private void purge() {
-        try {
-            // The retention counts from the transaction's deadline. The work may be done up to MAX_TIMEOUT earlier.
-            Duration since = retention.plus(TxnProposal.MAX_TIMEOUT);
-            int purged = guard.purge(since);
-            if (threePhase != null) {
-                purged += threePhase.purge(retention);
-            }
-            log.debug("{} rows older than {} were deleted", purged, retention);
-        } catch (SQLException e) {
-            throw new BackendUnreachableException(SqlFailureKind.reason(e), e);
-        }
     }
 
     /** Accepts no more calls. Prepared branches stay prepared for the next start. Idempotent. */

@@ -1,12 +1,12 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.logging.Throttle;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +31,11 @@ import org.slf4j.LoggerFactory;
  */
 final class EarlyReconnect {
     private static final Logger log = LoggerFactory.getLogger(EarlyReconnect.class);
-    private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
     private static final long SILENCE_NANOS = Duration.ofSeconds(4).toNanos();
 
     private final Channel channel;
     private final LongSupplier ticker;
-    private final AtomicLong last;
+    private final Throttle reconnects;
     /** Since when calls have waited without any answer; null if no call waits. */
     private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
 
@@ -45,19 +44,16 @@ final class EarlyReconnect {
     EarlyReconnect(Channel channel, LongSupplier ticker) {
         this.channel = channel;
         this.ticker = ticker;
-        this.last = new AtomicLong(ticker.getAsLong() - PAUSE_NANOS);
+        this.reconnects = new Throttle(Duration.ofMillis(500), ticker);
     }
 
     /** Must be called before each call on the channel. */
     void begin() {
-        long now = ticker.getAsLong();
-        silence.compareAndSet(null, new Silence(now));
+        silence.compareAndSet(null, new Silence(ticker.getAsLong()));
         if (channel instanceof ManagedChannel managed
-                && managed.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            long before = last.get();
-            if (now - before >= PAUSE_NANOS && last.compareAndSet(before, now)) {
-                managed.resetConnectBackoff();
-            }
+                && managed.getState(false) == ConnectivityState.TRANSIENT_FAILURE
+                && reconnects.tryPass()) {
+            managed.resetConnectBackoff();
         }
     }
 

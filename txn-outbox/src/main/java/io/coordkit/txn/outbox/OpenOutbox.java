@@ -126,7 +126,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         });
         parts.gate().markAwaited();
         if (key != null) {
-            cleanup.keys.rowAdded();
+            cleanup.keys.added(1);
         }
         MessageSender sender = senders.get(destination);
         if (sender != null) {

@@ -1,7 +1,7 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * An inbox in a table. A call first inserts its id. The primary key makes a simultaneous call wait, until the
  * transaction of the first call has ended. Each row has its own expiry, so processes may have different retentions.
  *
- * @param pace counts the new rows for the purge
+ * @param purge is told of each new row
  */
-record SqlInbox(
-        String receiver, OutboxTables tables, OutboxTransactions transactions, Duration retention, PurgeRateLimit pace)
+record SqlInbox(String receiver, OutboxTables tables, OutboxTransactions transactions, Duration retention, Purge purge)
         implements Inbox {
     static final List<String> KEY = List.of("receiver", "id");
     private static final String CALL = "inbox.once";
@@ -86,7 +85,7 @@ record SqlInbox(
             if (earlier.isPresent()) {
                 return duplicate.apply(earlier.get());
             }
-            pace.rowAdded();
+            purge.added(1);
             return row.guard(connection -> first.run(row, connection));
         };
         return open.isPresent() ? transactions.callers().join(open.get(), CALL, work) : transactions.run(CALL, work);

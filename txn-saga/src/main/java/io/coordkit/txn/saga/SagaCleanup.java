@@ -2,7 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -35,7 +35,7 @@ final class SagaCleanup {
     private final SagaReports reports;
     private final BackgroundLoop loop;
     private final ThreadPoolExecutor callers;
-    private final PurgeRateLimit pace = new PurgeRateLimit(System::nanoTime);
+    private final Purge purge;
 
     /** The queues that a thread works on. So a participant that hangs delays only its own queues. */
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
@@ -58,6 +58,10 @@ final class SagaCleanup {
                 "Sagas: could not clean up finished sagas",
                 options.pollInterval(),
                 this::run);
+        this.purge = new Purge(
+                "Finished sagas",
+                System::nanoTime,
+                () -> store.call(sql -> store.queues().purge(sql, options.retention(), store.waits())));
         this.callers = store.client().threads().chores("coordkit-saga-forget", THREADS);
         this.nextWarning = System.nanoTime() + options.lease().toNanos();
     }
@@ -67,7 +71,7 @@ final class SagaCleanup {
     }
 
     void sagaFinished() {
-        pace.rowAdded();
+        purge.added(1);
     }
 
     void stop() {
@@ -83,9 +87,7 @@ final class SagaCleanup {
                 }
             });
         }
-        pace.purgeUnlessIdle(
-                options.pollInterval(),
-                () -> store.call(sql -> store.queues().purge(sql, options.retention(), store.waits())));
+        purge.runUnlessIdle(options.pollInterval());
         long now = System.nanoTime();
         if (reports.isObserved && now - nextCount >= 0) {
             reports.counted(admin.versions());

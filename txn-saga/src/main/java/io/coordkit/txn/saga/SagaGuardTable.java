@@ -7,7 +7,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
@@ -170,7 +170,7 @@ final class SagaGuardTable {
         String old = "participant = ? AND ended_ms > 0 AND ended_ms < " + now + " - ?";
         List<String> runs = sql.list(
                 row -> row.getString(1),
-                "SELECT run_id FROM " + table + " WHERE " + old + " ORDER BY ended_ms LIMIT " + PurgeRateLimit.BATCH,
+                "SELECT run_id FROM " + table + " WHERE " + old + " ORDER BY ended_ms LIMIT " + Purge.BATCH,
                 participant,
                 retention.toMillis());
         if (runs.isEmpty()) {
@@ -180,7 +180,7 @@ final class SagaGuardTable {
         List<Object> arguments = new ArrayList<>(List.of(participant, retention.toMillis()));
         arguments.addAll(runs);
         return new OldRows(table, KEY, old + " AND run_id IN (" + Statements.marks(runs) + ")", arguments)
-                .deleteSome(sql, PurgeRateLimit.BATCH);
+                .deleteSome(sql, Purge.BATCH);
     }
 
     private static List<String> key(SagaCall call) {

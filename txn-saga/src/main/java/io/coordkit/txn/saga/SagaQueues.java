@@ -5,7 +5,7 @@ import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.ResultSet;
@@ -178,10 +178,10 @@ final class SagaQueues {
     int purge(Statements sql, Duration retention, WaitTable waits) throws SQLException {
         int deleted = new OldRows(table, List.of("id"), olderIn(FORGOTTEN), List.of(retention.toMillis()))
                 .oldestFirst("queue, due_ms")
-                .deleteSome(sql, PurgeRateLimit.BATCH);
-        return deleted == PurgeRateLimit.BATCH || !waits.state().isUsable()
+                .deleteSome(sql, Purge.BATCH);
+        return deleted == Purge.BATCH || !waits.state().isUsable()
                 ? deleted
-                : deleted + purgeWithSlots(sql, retention, waits, PurgeRateLimit.BATCH - deleted);
+                : deleted + purgeWithSlots(sql, retention, waits, Purge.BATCH - deleted);
     }
 
     private int purgeWithSlots(Statements sql, Duration retention, WaitTable waits, int limit) throws SQLException {

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;
@@ -18,7 +19,6 @@ import org.slf4j.LoggerFactory;
 /** Tells the log, the observer and the waiting callers of this process what has been stored. Thread-safe. */
 final class SagaReports {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
-    private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final CoordObserver observer;
     final boolean isObserved;
@@ -26,7 +26,7 @@ final class SagaReports {
     /** The callers that wait, by the run of their saga. A list is replaced, and never changed. */
     private final Map<String, List<Semaphore>> waiters = new ConcurrentHashMap<>();
 
-    private final Map<String, Long> lastBusyWarning = new ConcurrentHashMap<>();
+    private final Throttle.PerKey busyWarnings = new Throttle.PerKey(System::nanoTime);
 
     SagaReports(CoordObserver observer) {
         this.observer = observer.guarded().forBackend("saga");
@@ -59,8 +59,7 @@ final class SagaReports {
 
     /** Warns once a minute for each participant, because a backlog has many sagas. */
     void busy(String participant) {
-        long now = System.nanoTime();
-        if (lastBusyWarning.merge(participant, now, (last, next) -> next - last < MINUTE_NANOS ? last : next) == now) {
+        if (busyWarnings.tryPass(participant)) {
             log.warn("Participant '{}' is busy. Sagas repeat their calls until it has capacity", participant);
         }
     }

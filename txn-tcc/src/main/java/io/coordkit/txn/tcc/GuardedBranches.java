@@ -4,7 +4,6 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.BranchAdmin;
@@ -26,7 +25,6 @@ final class GuardedBranches implements ParticipantBranches {
     private final UserCodeRunner plain;
     private final TccGuard<?, ?> guard;
     private final ReservationTable reservations;
-    private final PurgeRateLimit pace;
     private final GuardedCalls calls;
     private final ReservationSweeper sweeper;
     private final RepeatedEnds repeats;
@@ -34,11 +32,7 @@ final class GuardedBranches implements ParticipantBranches {
     private final NotesTable notes;
 
     private GuardedBranches(
-            ParticipantRuntime runtime,
-            UserCodeRunner runner,
-            TccGuard<?, ?> guard,
-            ParticipantTables found,
-            PurgeRateLimit pace) {
+            ParticipantRuntime runtime, UserCodeRunner runner, TccGuard<?, ?> guard, ParticipantTables found) {
         TccGuardColumns layout = found.layout();
         this.name = runtime.name();
         this.hook = runtime.client().hook();
@@ -46,13 +40,12 @@ final class GuardedBranches implements ParticipantBranches {
         this.plain = runner.withoutFramework();
         this.guard = guard;
         this.reservations = new ReservationTable(layout, runtime.name());
-        this.pace = pace;
         this.calls = new GuardedCalls(reservations.turns());
         RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
         this.repeats = new RepeatedEnds(runtime, rows, layout, found.closes());
         this.admin = new SqlBranchAdmin(rows, layout, runtime.name(), guard.settledResults());
         this.notes = new NotesTable(layout);
-        this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, pace, this);
+        this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, this);
     }
 
     static <Q, R> ParticipantBranches open(ParticipantRuntime runtime, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
@@ -71,13 +64,11 @@ final class GuardedBranches implements ParticipantBranches {
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.reserve();
         TccGuardTable table = new TccGuardTable(found.layout(), runtime.name(), runtime.ttl(), runtime.retention());
-        PurgeRateLimit pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
         GuardedBranches branches = new GuardedBranches(
                 runtime,
                 runner,
                 new TccGuard<>(table, steps, codecs, runtime.homes().keySet()),
-                found,
-                pace);
+                found);
         if (steps instanceof TccListSteps) {
             runtime.workers()
                     .groupConfirms(new ListConfirms(
@@ -105,7 +96,7 @@ final class GuardedBranches implements ParticipantBranches {
     @Override
     public TryReply answer(BranchCall call, @Nullable MultiHold holds) {
         if (call.operation() != Operation.CONFIRM) { // a cancel adds a row if its try has not arrived
-            pace.rowAdded();
+            sweeper.rowAdded();
         }
         return repeats.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
     }

@@ -4,7 +4,6 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.BranchAdmin;
@@ -26,7 +25,6 @@ final class OutsideBranches implements ParticipantBranches {
     private final OutsideCalls<?, ?> calls;
     private final boolean hasResults;
     private final Set<String> homes;
-    private final PurgeRateLimit pace;
     private final ReservationSweeper sweeper;
     private final RepeatedEnds repeats;
     private final BranchAdmin admin;
@@ -55,8 +53,7 @@ final class OutsideBranches implements ParticipantBranches {
         calls = new OutsideCalls<>(runtime, rows, guard, steps, codecs, layout.salt(), running);
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
-        pace = new PurgeRateLimit(runtime.scheduler()::nanoTime);
-        sweeper = ReservationSweeper.of(runtime, database, reservations, pace, this);
+        sweeper = ReservationSweeper.of(runtime, database, reservations, this);
     }
 
     static <Q, R> Opener opener(OutsideSteps<Q, R> steps, StepCodecs<Q, R> codecs, KeyGuarantee guarantee) {
@@ -91,7 +88,7 @@ final class OutsideBranches implements ParticipantBranches {
     @Override
     public TryReply answer(BranchCall call, @Nullable MultiHold holds) {
         if (call.operation() != Operation.CONFIRM) {
-            pace.rowAdded();
+            sweeper.rowAdded();
         }
         return running.inTurn(call, () -> repeats.run(call, () -> carryOut(call)));
     }

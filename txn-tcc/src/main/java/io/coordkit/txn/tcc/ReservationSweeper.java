@@ -7,7 +7,7 @@ import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.coordinator.internal.AnswerText;
 import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,6 @@ final class ReservationSweeper {
     private static final Logger logger = LoggerFactory.getLogger(ReservationSweeper.class);
     private static final int BATCH = 100;
     private static final Duration PURGE_PAUSE = Duration.ofSeconds(10);
-    private static final Duration PURGE_PAUSE_IN_BACKLOG = Duration.ofSeconds(1);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_INQUIRY_PAUSE = Duration.ofSeconds(10);
@@ -63,10 +63,9 @@ final class ReservationSweeper {
     private final BackgroundLoop purges;
 
     private final Consumer<BranchCall> end;
-    private final Duration retention;
     private final Duration pause;
     private final Backoff backoff;
-    private final PurgeRateLimit pace;
+    private final Purge purge;
 
     /** The branches in doubt that were already reported. Only the thread of the purges uses this set. */
     private final Set<String> inDoubt = new HashSet<>();
@@ -84,16 +83,18 @@ final class ReservationSweeper {
             Consumer<BranchCall> end,
             Duration ttl,
             Duration retention,
-            PurgeRateLimit pace) {
+            LongSupplier nanoTime) {
         this.database = database;
         this.table = table;
         this.poll = poll;
         this.homes = Map.copyOf(homes);
 
-        this.pace = pace;
+        this.purge = new Purge(
+                "Rows of ended branches",
+                nanoTime,
+                () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, Purge.BATCH)));
 
         this.end = end;
-        this.retention = retention;
         this.pause = clamp(ttl.dividedBy(PAUSES_PER_TTL), SHORTEST_PAUSE, LONGEST_PAUSE);
         // Short enough that reservations of a dead coordinator do not stay much longer than its lease.
         this.backoff = Backoff.forFailures(pause, clamp(ttl, LONGEST_PAUSE, LONGEST_INQUIRY_PAUSE));
@@ -102,17 +103,13 @@ final class ReservationSweeper {
         this.purges = new BackgroundLoop(
                 threads,
                 "coordkit-participant-purge",
-                "Rows of ended branches could not be deleted",
+                "Branches in doubt could not be listed",
                 PURGE_PAUSE,
                 this::tidy);
     }
 
     static ReservationSweeper of(
-            ParticipantRuntime runtime,
-            SqlExecutor database,
-            ReservationTable table,
-            PurgeRateLimit pace,
-            ParticipantBranches branches) {
+            ParticipantRuntime runtime, SqlExecutor database, ReservationTable table, ParticipantBranches branches) {
         return new ReservationSweeper(
                 database,
                 table,
@@ -123,7 +120,7 @@ final class ReservationSweeper {
                 runtime.ttl(),
                 // The retention counts from the deadline, and a branch may end that much earlier.
                 runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
-                pace);
+                runtime.scheduler()::nanoTime);
     }
 
     void start() {
@@ -133,6 +130,10 @@ final class ReservationSweeper {
             sweeps.start();
         }
         purges.start();
+    }
+
+    void rowAdded() {
+        purge.added(1);
     }
 
     void stop() {
@@ -196,15 +197,7 @@ final class ReservationSweeper {
                 .filter(inDoubt::add)
                 .forEach(text -> logger.error(
                         "{} ({})", text, Runbook.ofBranch(table.isOutside()).see()));
-        PurgeRateLimit.Purged purged = pace.purge(
-                PURGE_PAUSE_IN_BACKLOG,
-                () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, PurgeRateLimit.BATCH)));
-        if (!purged.isComplete()) {
-            purges.wakeIn(PURGE_PAUSE_IN_BACKLOG);
-        }
-        if (purged.rows() > 0) {
-            logger.info("{} rows of branches that ended {} ago were purged", purged.rows(), retention);
-        }
+        purge.runIn(purges);
     }
 
     /** Does not wait for a running call of the branch, because that would delay all other reservations. */

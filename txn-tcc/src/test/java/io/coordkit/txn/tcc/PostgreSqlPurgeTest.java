@@ -10,7 +10,6 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.StatementTimeouts;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Connection;
@@ -80,7 +79,6 @@ class PostgreSqlPurgeTest {
         String oldRows = "SELECT COUNT(*) FROM coordkit_tcc_guard WHERE updated_ms = 1";
 
         AtomicLong slow = new AtomicLong();
-        PurgeRateLimit pace = new PurgeRateLimit(() -> slow.addAndGet(SECOND.toNanos()));
         SqlClient client = new SqlClient(source, "The participant's database");
         var unused = client.start(Optional.empty(), (session, tables) -> true);
         SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE);
@@ -93,7 +91,7 @@ class PostgreSqlPurgeTest {
                 call -> {},
                 Duration.ofMinutes(1),
                 RETENTION,
-                pace);
+                () -> slow.addAndGet(SECOND.toNanos()));
         long began = System.nanoTime();
 
         sweeper.start();

@@ -1,6 +1,6 @@
 package io.coordkit.redis.lettuce;
 
-import io.coordkit.redis.internal.ActionThrottle;
+import io.coordkit.internal.logging.Throttle;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -35,7 +35,7 @@ final class ClusterTopology implements LettuceTopology {
     /** The ids of the nodes to which a connection for subscriptions was opened. */
     private final Set<String> subscribedAt = ConcurrentHashMap.newKeySet();
 
-    private final ActionThrottle checks = new ActionThrottle();
+    private final Throttle checks = new Throttle(AFTER_FAILURE, System::nanoTime);
 
     ClusterTopology(RedisClusterClient client) {
         this.client = client;
@@ -43,7 +43,7 @@ final class ClusterTopology implements LettuceTopology {
         this.subscriptions = new LazyConnection<>(() -> client.connectPubSub(StringCodec.UTF8));
         this.callsProbe = new ClusterProbe(client);
         this.subscriptionsProbe = new ClusterProbe(client);
-        checks.skip();
+        checks.tryPass(); // the client has just asked the cluster
     }
 
     @Override
@@ -118,7 +118,7 @@ final class ClusterTopology implements LettuceTopology {
 
     /** Makes the client ask the cluster which node has which keys, and replaces connections that have gone silent. */
     private void checkUnlessWithin(Duration recently, Duration limit) {
-        if (!checks.isDue(recently)) {
+        if (!checks.tryPassAfter(recently)) {
             return;
         }
         var unused = client.refreshPartitionsAsync();

@@ -1,6 +1,6 @@
 package io.coordkit.redis.lettuce;
 
-import io.coordkit.redis.internal.ActionThrottle;
+import io.coordkit.internal.logging.Throttle;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -22,11 +22,11 @@ final class SingleServerTopology implements LettuceTopology {
 
     private final RedisClient client;
     private final @Nullable SentinelWatch sentinels;
-    private final ActionThrottle replacements = new ActionThrottle();
+    private final Throttle replacements = new Throttle(BETWEEN_REPLACEMENTS, System::nanoTime);
     private final boolean singleServer;
     private final LazyConnection<StatefulRedisConnection<String, String>> calls;
     private final LazyConnection<StatefulRedisPubSubConnection<String, String>> subscriptions;
-    private volatile long checkedAt = System.nanoTime();
+    private final Throttle checks = new Throttle(BETWEEN_CHECKS, System::nanoTime);
 
     /**
      * @param singleServer whether Redlock may use the server as a node
@@ -36,6 +36,7 @@ final class SingleServerTopology implements LettuceTopology {
         this.client = client;
         this.singleServer = singleServer;
         this.sentinels = sentinels;
+        checks.tryPass(); // a new connection needs no check
         if (sentinels == null) {
             this.calls = new LazyConnection<>(() -> client.connect(StringCodec.UTF8));
             this.subscriptions = new LazyConnection<>(() -> client.connectPubSub(StringCodec.UTF8));
@@ -70,7 +71,7 @@ final class SingleServerTopology implements LettuceTopology {
     /** The address of a managed Redis leads to the new primary, but the old one keeps its connections. */
     @Override
     public void reachedReplica() {
-        if (replacements.isDue(BETWEEN_REPLACEMENTS)) {
+        if (replacements.tryPass()) {
             calls.replace();
             subscriptions.replace();
         }
@@ -85,9 +86,7 @@ final class SingleServerTopology implements LettuceTopology {
     /** Nothing else is sent on this connection, so only this check notices that the server is gone. */
     @Override
     public void stillListens(Duration limit) {
-        long now = System.nanoTime();
-        if (now - checkedAt > BETWEEN_CHECKS.toNanos()) {
-            checkedAt = now;
+        if (checks.tryPass()) {
             subscriptions.replaceIfSilent(SingleServerTopology::ping, limit);
         }
     }

@@ -1,11 +1,9 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
-import java.time.Duration;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,34 +14,20 @@ import org.slf4j.LoggerFactory;
  */
 final class ParticipantFailureLog {
     private static final Logger log = LoggerFactory.getLogger(ParticipantFailureLog.class);
-    private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
-    /**
-     * The maximum number of remembered failures. No usual program has so many. The limit protects the memory if classes
-     * are generated at run time.
-     */
-    private static final int MAX_PLACES = 1_000;
 
     private static final int MAX_CAUSES = 20;
 
-    private final Scheduler clock;
-    private final ConcurrentMap<String, Long> logged = new ConcurrentHashMap<>();
+    private final Throttle.PerKey warnings;
 
     ParticipantFailureLog(Scheduler clock) {
-        this.clock = clock;
+        this.warnings = new Throttle.PerKey(clock::nanoTime);
     }
 
     /** Logs a failure that a participant's endpoint has thrown, or with which it has completed its reply. */
     void failed(BranchCall call, Throwable failure) {
-        long now = clock.nanoTime();
-        String place = call.participant() + ' ' + place(failure);
-        Long last = logged.get(place);
-        if (last != null && now - last < PAUSE_NANOS) {
+        if (!warnings.tryPass(call.participant() + ' ' + place(failure))) {
             return;
         }
-        if (logged.size() >= MAX_PLACES) {
-            logged.clear();
-        }
-        logged.put(place, now);
         log.warn(
                 "{} failed: {}. The same failure is logged with its stack trace once a minute",
                 call,

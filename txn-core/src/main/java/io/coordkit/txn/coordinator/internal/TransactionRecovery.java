@@ -2,7 +2,7 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.jdbc.internal.background.PurgeRateLimit;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
@@ -34,7 +34,7 @@ final class TransactionRecovery {
 
     private final CoordinatorRuntime runtime;
     private final SecondPhases phases;
-    private final PurgeRateLimit pace;
+    private final Purge purge;
     private final LeftTransactions left;
 
     /**
@@ -50,7 +50,10 @@ final class TransactionRecovery {
         this.runtime = runtime;
         this.phases = phases;
         this.left = new LeftTransactions(runtime);
-        this.pace = new PurgeRateLimit(runtime::nanoTime);
+        this.purge = new Purge(
+                "Finished transactions",
+                runtime::nanoTime,
+                () -> runtime.log().purge(runtime.retention(), Purge.BATCH));
         this.lateClaimsUntil = runtime.nanoTime();
     }
 
@@ -215,7 +218,7 @@ final class TransactionRecovery {
 
     /** Records that a transaction has begun. The purge keeps up with their number. */
     void began() {
-        pace.rowAdded();
+        purge.added(1);
     }
 
     /**
@@ -223,12 +226,6 @@ final class TransactionRecovery {
      * the next claim need not wait. The next call continues. Call this on a thread for the transaction log.
      */
     void purge() {
-        int purged = pace.purgeUnlessIdle(
-                        runtime.membership().renewalInterval(),
-                        () -> runtime.log().purge(runtime.retention(), PurgeRateLimit.BATCH))
-                .rows();
-        if (purged > 0) {
-            log.info("{} transactions that were finished {} ago were purged", purged, runtime.retention());
-        }
+        purge.runUnlessIdle(runtime.membership().renewalInterval());
     }
 }

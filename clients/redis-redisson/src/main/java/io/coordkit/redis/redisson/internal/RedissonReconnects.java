@@ -1,6 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
-import io.coordkit.redis.internal.ActionThrottle;
+import io.coordkit.internal.logging.Throttle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +25,8 @@ final class RedissonReconnects {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
     private final RedissonClient client;
-    private final ActionThrottle reconnects = new ActionThrottle();
-    private final ActionThrottle checks = new ActionThrottle();
+    private final Throttle reconnects = new Throttle(BETWEEN_RECONNECTS, System::nanoTime);
+    private final Throttle checks = new Throttle(ANSWER_LIMIT, System::nanoTime);
 
     RedissonReconnects(RedissonClient client) {
         this.client = client;
@@ -40,9 +40,7 @@ final class RedissonReconnects {
      * @return completes when the old connections are closed, or after a limit
      */
     CompletionStage<?> leaveReplica() {
-        if (client.getConfig().isSentinelConfig()
-                || client.getConfig().isClusterConfig()
-                || !reconnects.isDue(BETWEEN_RECONNECTS)) {
+        if (client.getConfig().isSentinelConfig() || client.getConfig().isClusterConfig() || !reconnects.tryPass()) {
             return CompletableFuture.completedStage(null);
         }
         return CompletableFuture.allOf(
@@ -65,7 +63,7 @@ final class RedissonReconnects {
      * the TTL of a lock. Not for a client of the application, whose commands may block a connection for a long time.
      */
     void replaceSilent() {
-        if (checks.isDue(ANSWER_LIMIT)) {
+        if (checks.tryPass()) {
             connections().filter(RedisConnection::isActive).forEach(RedissonReconnects::closeIfSilent);
         }
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ public final class BackgroundLoop {
     private final String name;
     private final String failure;
     private final Duration interval;
-    private final Runnable task;
+    private final Consumer<BackgroundLoop> task;
     private final AtomicBoolean hasThread = new AtomicBoolean();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -42,6 +43,10 @@ public final class BackgroundLoop {
      * @param failure a sentence for the log if the task throws, without its full stop
      */
     public BackgroundLoop(Threads threads, String name, String failure, Duration interval, Runnable task) {
+        this(threads, name, failure, interval, loop -> task.run());
+    }
+
+    BackgroundLoop(Threads threads, String name, String failure, Duration interval, Consumer<BackgroundLoop> task) {
         this.threads = threads;
         this.name = name;
         this.failure = failure;
@@ -83,7 +88,7 @@ public final class BackgroundLoop {
 
     private boolean fails(boolean hasFailedBefore) {
         try {
-            task.run();
+            task.accept(this);
             return false;
         } catch (RuntimeException | Error e) { // no other thread would do this work
             Duration wait = interval.isZero() ? PAUSE_AFTER_FAILURE : interval;

@@ -12,6 +12,7 @@ import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -305,6 +306,15 @@ public final class OpenDatabase implements BranchEndpoint {
     public <T> T ask(Question<T> question) throws SQLException {
         registration.requireComplete();
         return connections.run(free -> AFTER_CONFLICT.run(attempt -> question.ask(free)));
+    }
+
+    /** As {@link #ask}, but a failure is a {@link CallFailedException}. */
+    public <T> T askUnchecked(Question<T> question) {
+        try {
+            return ask(question);
+        } catch (SQLException e) {
+            throw new CallFailedException("Database '" + name() + "' failed", e);
+        }
     }
 
     /** Closes the connections, see {@link OpenBranches#close}. Prepared branches stay prepared. */

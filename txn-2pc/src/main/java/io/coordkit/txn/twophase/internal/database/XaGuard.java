@@ -5,6 +5,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.twophase.XaParticipant;
@@ -146,16 +147,13 @@ public class XaGuard {
         return sql.first(row -> row.getString(1), query, name.gid(), name.branch());
     }
 
-    /**
-     * Deletes the rows of branches that were committed longer ago than the retention. Returns the number of deleted
-     * rows.
-     */
-    public final int purge(Duration retention) throws SQLException {
-        return database.ask(sql -> {
+    /** Deletes a batch of the rows that are older than the retention, and returns their number. */
+    public final int purge(Duration retention) {
+        return database.askUnchecked(sql -> {
             String old = "done_ms < " + sql.dialect().nowMillis() + " - ?";
             return new OldRows(table, List.of("gid", "branch"), old, List.of(retention.toMillis()))
                     .oldestFirst("done_ms")
-                    .deleteAll(sql);
+                    .deleteSome(sql, Purge.BATCH);
         });
     }
 }
