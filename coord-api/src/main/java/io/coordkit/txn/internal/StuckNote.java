@@ -24,6 +24,9 @@ public final class StuckNote {
     public static final String NEXT_BRANCH = "; " + FIRST_BRANCH;
     public static final String END_OF_NAME = "): ";
 
+    /** Marks the refusal of a branch that an operator can settle at its participant. */
+    public static final String STOPPED_BRANCH = "needs attention: ";
+
     /** The beginning of the last result of a branch whose participant the coordinator does not know. */
     static final String UNREGISTERED = "no participant '";
 

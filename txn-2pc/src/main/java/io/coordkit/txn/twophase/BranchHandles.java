@@ -33,7 +33,10 @@ final class BranchHandles extends DelegatingTransactionHandler {
         return new BranchHandles(getDelegate().specialize(handle));
     }
 
-    /** Jdbi calls this before it accepts an action, and has no other way to tell of actions. */
+    /**
+     * Jdbi calls this before it accepts an action. Only the call stack shows that, because {@link Handle} cannot be
+     * extended and hides its actions. {@code BranchHandlesTest} fails if Jdbi changes these calls.
+     */
     @Override
     public boolean isInTransaction(Handle handle) {
         if (StackWalker.getInstance().walk(frames -> frames.limit(CALLERS).anyMatch(BranchHandles::addsAction))) {

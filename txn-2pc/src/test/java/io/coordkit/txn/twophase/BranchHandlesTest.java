@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
 import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,9 +24,21 @@ class BranchHandlesTest {
     private static void work(Handle db) {
         assertThatThrownBy(() -> db.afterCommit(() -> {})).hasMessageContaining("not available in two-phase commit");
         assertThatThrownBy(() -> db.afterRollback(() -> {})).hasMessageContaining("not available in two-phase commit");
+        assertThat(db.isInTransaction()).isTrue();
         db.useTransaction(same -> same.execute(insert("a")));
         db.savepoint("before").execute(insert("b"));
         db.rollbackToSavepoint("before");
+    }
+
+    /** The refusal knows these methods by their names, so it would miss a new one. */
+    @Test
+    void jdbi_hasNoOtherMethodForActions() {
+        assertThat(Handle.class.getMethods())
+                .filteredOn(method -> Stream.of(method.getParameterTypes())
+                        .anyMatch(type ->
+                                type == Runnable.class || type.getSimpleName().equals("TransactionCallback")))
+                .extracting(Method::getName)
+                .containsExactlyInAnyOrder("afterCommit", "afterRollback");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.TxnDetails;
+import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.core.internal.PermanentEntry;
 import io.coordkit.txn.internal.CoordinatorId;
@@ -38,6 +39,9 @@ class ReleasedEncodingsTest {
     void causes_areWordsInNotesGidsAndRefusals() {
         assertThat(StuckNote.part(new TxnDetails.Branch("2", "stock", false, 9, "HEURISTIC: lost")))
                 .isEqualTo("branch 2 (stock): 9 attempts, last HEURISTIC: lost");
+        assertThat(StuckNote.STOPPED_BRANCH).isEqualTo("needs attention: ");
+        assertThat(ConflictRefusals.reason("shop"))
+                .isEqualTo("database 'shop' rolled back its changes because of a conflict with another transaction");
         assertThat(StuckTransactions.REPORT).isEqualTo("coordkit:diverged:");
         assertThat(GuardedCalls.FORBIDDEN).isEqualTo("its code did something forbidden: ");
     }

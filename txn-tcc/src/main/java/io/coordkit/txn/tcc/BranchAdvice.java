@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;
@@ -20,7 +21,7 @@ final class BranchAdvice {
 
     /** The text that follows a call which a stopped branch refuses. */
     static String refusal(BranchKey key, Stop cause, boolean isOutside) {
-        return "needs attention: " + cause(cause, isOutside) + ". " + key.whatToDo(isOutside);
+        return StuckNote.STOPPED_BRANCH + cause(cause, isOutside) + ". " + key.whatToDo(isOutside);
     }
 
     private static String cause(Stop cause, boolean isOutside) {

@@ -7,6 +7,7 @@ import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -102,8 +103,8 @@ final class TxnAdvice {
             return retry(Role.RECOMMENDED, WHAT_TO_DO, "All branches have ended. Retry, so that the transaction ends");
         }
         if (hasRefusal(Code.HEURISTIC)) {
-            boolean isSettled =
-                    entry.facts().kind().equals("tcc") || entry.status().note().contains(" needs attention: ");
+            boolean isSettled = entry.facts().kind().equals("tcc")
+                    || entry.status().note().contains(" " + StuckNote.STOPPED_BRANCH);
             return isSettled || !mayForce
                     ? retry(
                             Role.RECOMMENDED,

@@ -18,7 +18,7 @@ public final class ConflictRefusals {
         return new BranchReply.Refused(BranchReply.Code.BUSINESS, reason(database)).withBusinessCode(CODE);
     }
 
-    /** Returns the reason of the abort, which callers may show to customers. */
+    /** Returns the reason of the abort, which callers may show to customers. It is stored and compared later. */
     public static String reason(String database) {
         return "database '" + database + "' rolled back its changes because of a conflict with another transaction";
     }
