@@ -1,7 +1,7 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults bench coordctl format settings docs javadoc release
+.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults coverage bench coordctl format settings docs javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -49,6 +49,10 @@ faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M 
 		-Dtest.excludedGroups=$(if $(filter containers,$(SERVERS)),,conformance) $(if $(SERVERS),-Dcoordkit.servers=$(SERVERS)) \
 		-Dcoordkit.soak.faults=$(or $(FAULTS),PT0S)
 	scripts/fault-table
+
+coverage: ## run the tests with JaCoCo, and write one report to target/coverage; MODULE=lock-redis measures one module
+	scripts/install-test-servers
+	scripts/coverage $(MODULE)
 
 bench: ## run the benchmarks; BENCH=regex selects some
 	scripts/install-test-servers
