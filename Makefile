@@ -31,7 +31,7 @@ test-platforms: ## repeat the starter's tests with Spring Boot 3, and the tests 
 	scripts/install-test-servers
 	scripts/run-tests coord-spring-boot3-starter coord-memory@newest coord-spring-boot-starter@newest
 
-conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; CONFORMANCE=--short leaves out repetitions
+conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
 
 # With the optimizing compiler, a module needs about three times the processor time. So fewer modules run at once.

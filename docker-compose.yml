@@ -40,7 +40,7 @@ services:
       retries: 300
 
   postgresql:
-    image: postgres:17.6
+    image: postgres:18
     profiles: [postgresql]
     environment:
       POSTGRES_USER: checkout
@@ -48,7 +48,7 @@ services:
     # Two-phase commit needs prepared transactions. A locked row delays other orders for 3 s at most.
     command: [postgres, --max_prepared_transactions=100, --lock_timeout=3s]
     volumes:
-      - postgresql:/var/lib/postgresql/data
+      - postgresql:/var/lib/postgresql
       - ./samples/postgresql:/docker-entrypoint-initdb.d:ro
     healthcheck:
       # By TCP, which it serves only when its databases are there.
@@ -58,7 +58,7 @@ services:
       retries: 300
 
   redis:
-    image: redis:8.0
+    image: redis:8.8
     healthcheck:
       test: ["CMD", "redis-cli", "ping"]
       interval: 1s

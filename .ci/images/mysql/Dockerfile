@@ -8,6 +8,8 @@ RUN sed "s/ trixie / sid /" /etc/apt/sources.list >/etc/apt/sources.list.d/sid.l
     && rm -rf /var/lib/mysql \
     && install -d -o mysql -g mysql /var/lib/mysql /var/lib/mysql-files /var/run/mysqld
 COPY docker-entrypoint.sh /
+ARG VERSION
+RUN mysqld --version | grep "[ =]$VERSION\b"
 LABEL io.coordkit.stand-in="Debian sid"
 EXPOSE 3306
 ENTRYPOINT ["/docker-entrypoint.sh"]

@@ -8,7 +8,14 @@ case "${1:-}" in
 postgres) ;;
 *) exec "$@" ;;
 esac
+# The official images have their data in these directories.
+if [ "$PG_MAJOR" -ge 18 ]; then
+    export PGDATA="${PGDATA:-/var/lib/postgresql/$PG_MAJOR/docker}"
+else
+    export PGDATA="${PGDATA:-/var/lib/postgresql/data}"
+fi
 if [ "$(id -u)" = 0 ]; then
+    install -d -o postgres -g postgres -m 700 "$PGDATA"
     exec setpriv --reuid=postgres --regid=postgres --init-groups "$0" "$@"
 fi
 

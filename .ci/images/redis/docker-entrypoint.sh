@@ -1,10 +1,10 @@
 #!/bin/sh
-# Like the official image, passes options or a configuration file to redis-server.
+# Like the official images of Redis and Valkey, passes options or a configuration file to the server.
 set -eu
 case "${1:-}" in
--* | *.conf) set -- redis-server "$@" ;;
+"" | -* | *.conf) set -- "$SERVER" "$@" ;;
 esac
-if [ "${1:-}" = redis-server ]; then
+if [ "${1:-}" = "$SERVER" ]; then
     set -- "$@" --protected-mode no
 fi
 exec "$@"

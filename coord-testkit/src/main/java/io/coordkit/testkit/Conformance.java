@@ -34,7 +34,7 @@ public final class Conformance implements BeforeAllCallback, TestWatcher {
     static final String FAILED = "failed";
     static final String SKIPPED = "skipped";
     /**
-     * The result of a test that first failed with {@link TooLate} and then passed when it ran alone. Only
+     * The result of a test that failed during a measured stall of the machine, and passed when it was repeated. Only
      * scripts/run-tests writes this result.
      */
     static final String LATE = "late";

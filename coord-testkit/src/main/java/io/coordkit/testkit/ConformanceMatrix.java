@@ -56,7 +56,7 @@ public final class ConformanceMatrix {
         String text() {
             return switch (result) {
                 case Conformance.PASSED -> "pass";
-                case Conformance.LATE -> "pass, when alone";
+                case Conformance.LATE -> "pass, after a stall";
                 case Conformance.NOT_PROMISED -> "not promised: `" + reason + "`";
                 default -> "**" + result + "**";
             };

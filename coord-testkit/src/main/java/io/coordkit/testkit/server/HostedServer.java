@@ -19,6 +19,7 @@ abstract class HostedServer implements TestServer {
     private final ServerProgram program;
     private final Thread atExit = new Thread(this::close, "coordkit-server-exit");
     private volatile String version;
+    private String product;
     private boolean closed;
 
     /**
@@ -44,11 +45,17 @@ abstract class HostedServer implements TestServer {
         this.port = port;
         this.program = host.program();
         this.version = program.version();
+        this.product = program.name();
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
     /** Asks the server for its version. This method is called when the server is ready. */
     abstract String askVersion();
+
+    /** Asks the server which product it is, if several products speak its protocol. Called with {@link #askVersion}. */
+    String askProduct() {
+        return program.name();
+    }
 
     /** Whether the server accepts requests. This method is called repeatedly after a start. */
     abstract boolean isReady();
@@ -59,6 +66,7 @@ abstract class HostedServer implements TestServer {
             host.await(this::isReady, "port " + port);
             if (version.isEmpty()) {
                 version = askVersion();
+                product = askProduct();
             }
             tell();
         } catch (RuntimeException e) {
@@ -68,10 +76,10 @@ abstract class HostedServer implements TestServer {
     }
 
     private void tell() {
-        String line = program.name() + " " + version + " from " + origin();
+        String line = product + " " + version + " from " + origin();
         if (TOLD.add(line)) {
             System.out.println("Server: " + line);
-            Conformance.note("server", program.name(), version, origin());
+            Conformance.note("server", product, version, origin());
         }
     }
 

@@ -27,6 +27,7 @@ public final class RedisServer extends HostedServer {
     private static final String CONTAINER_DATA = "/data";
     private static final String LOOPBACK = "127.0.0.1";
     private static final List<String> DURABLE = List.of("--appendonly", "yes", "--appendfsync", "always");
+    private static final String VALKEY_VERSION = "valkey_version";
     private static final int NO_TLS = 0;
 
     private final int tlsPort;
@@ -87,8 +88,7 @@ public final class RedisServer extends HostedServer {
     public static RedisServer startDurableOnOwnNetwork(String... options) {
         ServerSources.here().requireContainer(ServerKind.REDIS);
         int port = FreePort.find();
-        List<String> command = new ArrayList<>(List.of("redis-server"));
-        command.addAll(common(port, CONTAINER_DATA, "0.0.0.0"));
+        List<String> command = common(port, CONTAINER_DATA, "0.0.0.0");
         command.addAll(DURABLE);
         command.addAll(List.of(options));
         NetworkedHost host = new NetworkedHost(ServerKind.REDIS, port, command, Map.of());
@@ -146,7 +146,8 @@ public final class RedisServer extends HostedServer {
 
     private static RedisServer inContainer(
             int port, SharedNetwork network, Map<String, String> files, String... arguments) {
-        List<String> command = List.of(concat(List.of("redis-server"), arguments));
+        // The entry point of the image adds the program, which has another name in Valkey.
+        List<String> command = List.of(arguments);
         return new RedisServer(new ContainerHost(ServerKind.REDIS, command, Map.of(), files, network), port, NO_TLS);
     }
 
@@ -318,7 +319,14 @@ public final class RedisServer extends HostedServer {
 
     @Override
     String askVersion() {
-        return info("redis_version");
+        // Valkey always gives 7.2.4 as its redis_version.
+        String valkey = info(VALKEY_VERSION);
+        return valkey.isEmpty() ? info("redis_version") : valkey;
+    }
+
+    @Override
+    String askProduct() {
+        return info(VALKEY_VERSION).isEmpty() ? super.askProduct() : "Valkey";
     }
 
     private static void eraseData(Path directory) {

@@ -4,6 +4,7 @@ import io.coordkit.testkit.internal.MissingServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,9 @@ enum ServerKind {
     POSTGRESQL("PostgreSQL");
 
     private static final String IMAGES = "images.properties";
+    private static final String VERSIONS = "coordkit.versions";
+    private static final String NEWEST = "newest";
+    private static final List<String> SETS = List.of(NEWEST, "alternative", "oldest");
 
     private final String title;
 
@@ -46,8 +50,16 @@ enum ServerKind {
         return variable() + "_" + group;
     }
 
-    /** The container image for this kind of server, with its tag. */
+    /** The container image for this kind of server, with its tag. A system property chooses the set of versions. */
     String image() {
+        return image(System.getProperty(VERSIONS, NEWEST));
+    }
+
+    /** The image in this set of versions, or the newest image if the set has none of this kind. */
+    String image(String set) {
+        if (!SETS.contains(set)) {
+            throw new IllegalArgumentException(VERSIONS + " must be one of " + SETS + ", was '" + set + "'");
+        }
         Properties images = new Properties();
         try (InputStream in = Objects.requireNonNull(ServerKind.class.getResourceAsStream(IMAGES), IMAGES)) {
             images.load(in);
@@ -55,7 +67,7 @@ enum ServerKind {
             throw new UncheckedIOException(e);
         }
         String key = name().toLowerCase(Locale.ROOT);
-        return Optional.ofNullable(images.getProperty(key))
+        return Optional.ofNullable(images.getProperty(set + "." + key, images.getProperty(key)))
                 .orElseThrow(() -> new IllegalStateException(IMAGES + " has no line for " + key));
     }
 
