@@ -1,7 +1,7 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults coverage bench coordctl format settings docs javadoc release
+.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults coverage bench coordctl format settings docs docs-test javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -65,7 +65,6 @@ coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators
 docs: javadoc ## build the manual as a site in target/site, with search and the Javadoc; needs Material for MkDocs
 	scripts/site/build
 
-.PHONY: docs-test
 docs-test: ## test the search and the pictures of the built site in Chromium; run make docs first
 	scripts/site/test
 
