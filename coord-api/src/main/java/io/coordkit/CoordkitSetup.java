@@ -229,8 +229,8 @@ public final class CoordkitSetup {
     }
 
     /**
-     * As {@link #set}, for many settings, such as those of a file. The client objects from
-     * {@link CoordkitConfig#withClients} are added too.
+     * Applies many settings at once, such as those of a file; see {@link #set}. If you have passed clients of stores to
+     * {@link CoordkitConfig#withClients}, such as a Redis client, they are added too.
      */
     public CoordkitSetup settings(CoordkitConfig config) {
         config.addTo(unopened());

@@ -54,8 +54,8 @@ public interface BranchDetails {
     Map<String, String> keys();
 
     /**
-     * The last 20 events of this branch, one line for each, oldest first. An event is an action of an operator, or a
-     * call that succeeded after an operator had settled it.
+     * The last 20 events of this branch, one line for each, oldest first. An event is an action of an operator, or the
+     * late success of a call that an operator had already settled, that is, marked as done by hand.
      */
     List<String> history();
 

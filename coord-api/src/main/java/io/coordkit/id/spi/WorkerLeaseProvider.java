@@ -12,10 +12,10 @@ public interface WorkerLeaseProvider {
     Set<String> schemes();
 
     /**
-     * Connects to the store, and checks that the store can give the guarantees of the source.
+     * Connects to the store, and returns a source of worker numbers. Checks first that the store is set up safely.
      *
-     * @param uri the URI as text, because JDBC URLs are not valid URIs. Messages must not contain it, because it may
-     *     include a password
+     * @param uri the URI as text, because JDBC URLs are not valid URIs. Keep it out of logs and exceptions, because it
+     *     may include a password
      * @throws io.coordkit.ConfigurationException if the URI or a setting is malformed
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */

@@ -65,9 +65,10 @@ public interface TxnLog extends AutoCloseable {
     TxnRecord decide(TxnProposal proposal);
 
     /**
-     * Does the same as {@link #decide(TxnProposal)}, and stores these facts if this call writes the decision. If the
-     * log writes an abort although a commit was proposed, for example after the deadline, it adds the code of the abort
-     * to the facts. This default implementation does not store the facts.
+     * Does the same as {@link #decide(TxnProposal)}, with further facts such as the trace. A log that overrides this
+     * method stores them if this call writes the decision. If the log writes an abort although a commit was proposed,
+     * for example after the deadline, it adds the cause of the abort to the facts. The default implementation ignores
+     * the facts.
      */
     default TxnRecord decide(TxnProposal proposal, TxnFacts facts) {
         return decide(proposal);

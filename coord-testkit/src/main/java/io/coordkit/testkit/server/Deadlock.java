@@ -32,8 +32,8 @@ public final class Deadlock implements AutoCloseable {
     private CompletableFuture<Optional<SQLException>> waiting = CompletableFuture.completedFuture(Optional.empty());
 
     /**
-     * Creates a table with two rows and locks one of them. Call this constructor before the victim's transaction
-     * begins.
+     * Creates a table with two rows and locks one of them. Call this constructor before the tested code begins its
+     * transaction.
      *
      * @param own a connection that only this object uses. {@link #close} closes it
      */

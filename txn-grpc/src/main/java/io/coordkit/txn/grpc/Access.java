@@ -48,7 +48,7 @@ public final class Access extends ServiceAccess {
     /**
      * Returns a copy with one more secret. Servers accept all secrets of the copy. Clients send only the first one.
      *
-     * @throws IllegalStateException if the access is open
+     * @throws IllegalStateException if this access requires no secret
      */
     public Access orSecret(String another) {
         return new Access(secrets.or(another));

@@ -42,7 +42,7 @@ public final class HttpAccess extends ServiceAccess {
     /**
      * Returns a copy with one more secret. Servers accept all secrets of the copy. Clients send only the first one.
      *
-     * @throws IllegalStateException if the access is open
+     * @throws IllegalStateException if this access requires no secret
      */
     public HttpAccess orSecret(String another) {
         return new HttpAccess(secrets.or(another));

@@ -12,20 +12,20 @@ import java.util.Optional;
 /**
  * Uses etcd as the store for id generators, through the client library jetcd. etcd must be version 3.4 or later.
  * Generators of type {@code snowflake} lease their worker numbers from the store. Generators of type {@code segment}
- * get ranges of ids from it.
+ * get ranges of ids from it. A generator reserves its worker number for some time ahead. That time is its setting
+ * {@code window}, 10 s by default.
  *
  * <p><b>Worker numbers, promised:</b> a worker number has one owner at a time. If the owner dies, its number is free
  * when its lease in etcd has expired. Generators that were paused or restarted never repeat an id, even if the
  * machines' clocks are wrong. The reason is that each owner uses only times after those that the previous owner has
  * reserved in etcd.
  *
- * <p><b>Worker numbers, not promised:</b> the store's clock ({@code STORE_CLOCK}) is not used, because etcd does not
- * report its time. Instead, the source of worker numbers reads the machine's wall clock once when it opens, and then
- * measures the time since with the monotonic clock. If a machine's wall clock is ahead by more than a window, other
- * machines cannot take over its worker numbers until their clocks have caught up. If etcd loses the record of a number,
- * ids are unique only if the machines' clocks differ by less than a window. If you restore etcd from a backup, stop all
- * generators first, and wait for one window before you start them again. The generators' setting {@code window} defines
- * this time, with a default of 10 s.
+ * <p><b>Worker numbers, not promised:</b> one clock for all machines (the guarantee {@code STORE_CLOCK}), because etcd
+ * does not report its time. Instead, the source of worker numbers reads the machine's wall clock once when it opens,
+ * and then measures the time since with the monotonic clock. If a machine's wall clock is ahead by more than a window,
+ * other machines cannot take over its worker numbers until their clocks have caught up. If etcd loses the record of a
+ * number, ids are unique only if the machines' clocks differ by less than a window. If you restore etcd from a backup,
+ * stop all generators first, and wait for one window before you start them again.
  *
  * <p><b>Ranges, promised:</b> no id is in two ranges, and the ranges ascend. Each range has at least the requested
  * size, and its unused end can be returned. <b>Not promised:</b> ids can repeat after a key was deleted or an old

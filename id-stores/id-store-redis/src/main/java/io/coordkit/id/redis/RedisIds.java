@@ -12,22 +12,22 @@ import org.redisson.api.RedissonClient;
 /**
  * Uses Redis as the store for id generators, through the client library Redisson. Redis must be version 6.2
  * or later. Generators of type {@code snowflake} lease their worker numbers from the store. Generators of type
- * {@code segment} get ranges of ids from it.
+ * {@code segment} get ranges of ids from it. A generator reserves its worker number for some time ahead. That time is
+ * its setting {@code window}, 10 s by default.
  *
  * <p><b>Worker numbers, promised:</b> a worker number has one owner at a time, by the server's clock. Generators that
  * were paused or restarted never repeat an id. This also holds if Redis restarts without its data or with older data,
  * as long as its clock does not go back. The reason is that after its start, Redis treats every number as used for one
- * more window. So after a restart of Redis, generators can pause for one window and two seconds. The window is a
- * setting of the generators, 10 s by default.
+ * more window. So after a restart of Redis, generators can pause for one window and two seconds.
  *
  * <p><b>Worker numbers, not promised:</b> ids can repeat after a failover. Redis replicates asynchronously, so the new
  * primary may have an old record of a worker number. It cannot detect that a newer record was lost. A missing record is
  * safe, because the number then counts as used for one window. If you need more, use a database, etcd or ZooKeeper.
  *
- * <p><b>Ranges, promised:</b> no id is in two ranges, even if Redis loses data in a restart or a failover. A durable
- * store, called the floor, reserves ids before Redis hands them out. After a restart, Redis ignores its old data and
- * uses newly reserved ids. The ranges ascend, except for a range that is allocated at the moment when Redis loses its
- * data. A restart wastes the ids that were reserved but not used.
+ * <p><b>Ranges, promised:</b> no id is in two ranges, even if Redis loses data in a restart or a failover. For that,
+ * you also pass a durable store, such as a database. It is called the floor, and reserves ids before Redis hands them
+ * out. After a restart, Redis ignores its old data and uses newly reserved ids. The ranges ascend, except for a range
+ * that is allocated at the moment when Redis loses its data. A restart wastes the ids that were reserved but not used.
  *
  * <p>Never run {@code FLUSHALL} while ranges are being allocated, because ids could repeat. Eviction of keys has the
  * same effect. So this class refuses to allocate ranges on a Redis with {@code maxmemory} and a
