@@ -1,5 +1,6 @@
 package io.coordkit.samples.checkout;
 
+import io.coordkit.samples.config.Program;
 import io.coordkit.samples.data.OrderFile;
 import io.coordkit.samples.data.ProductFile;
 import io.coordkit.samples.scenarios.ScenarioCommand;
@@ -10,7 +11,6 @@ import io.coordkit.samples.service.Lifetime;
 import io.coordkit.samples.service.LockChoice;
 import io.coordkit.samples.service.LockStore;
 import io.coordkit.samples.service.LockStoreFlag;
-import io.coordkit.samples.service.Program;
 import io.coordkit.samples.service.ServerUrl;
 import io.coordkit.samples.service.ServiceOptions;
 import io.coordkit.samples.service.StartupException;

@@ -2,7 +2,7 @@ package io.coordkit.samples.checkout;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
-import io.coordkit.samples.service.Program;
+import io.coordkit.samples.config.Program;
 import io.coordkit.samples.service.ServiceOptions;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,6 +1,6 @@
 /**
- * Options of a program that come from its environment, from a file, or from etcd instead of its command line. Works with
- * every picocli command.
+ * Starts a program with its options. They come from its command line, its environment, a file or etcd. Works with every
+ * picocli command.
  */
 @NullMarked
 package io.coordkit.samples.config;

@@ -1,8 +1,8 @@
 package io.coordkit.samples.gateway;
 
+import io.coordkit.samples.config.Program;
 import io.coordkit.samples.service.ConnectionOptions;
 import io.coordkit.samples.service.Lifetime;
-import io.coordkit.samples.service.Program;
 import io.coordkit.samples.service.ServiceOptions;
 import io.coordkit.samples.service.Target;
 import java.util.List;

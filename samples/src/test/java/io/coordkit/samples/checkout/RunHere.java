@@ -2,7 +2,7 @@ package io.coordkit.samples.checkout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.samples.service.Program;
+import io.coordkit.samples.config.Program;
 import io.coordkit.testkit.TooLate;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

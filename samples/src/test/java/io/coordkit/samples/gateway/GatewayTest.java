@@ -2,6 +2,7 @@ package io.coordkit.samples.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.samples.config.Program;
 import io.coordkit.samples.proto.Fault;
 import io.coordkit.samples.proto.FaultReport;
 import io.coordkit.samples.proto.FaultRequest;
@@ -12,7 +13,6 @@ import io.coordkit.samples.proto.StockRoomGrpc;
 import io.coordkit.samples.proto.WatchOrdersRequest;
 import io.coordkit.samples.service.Connection;
 import io.coordkit.samples.service.Lifetime;
-import io.coordkit.samples.service.Program;
 import io.coordkit.samples.service.StartupException;
 import io.coordkit.samples.service.Target;
 import io.coordkit.testkit.Patiently;

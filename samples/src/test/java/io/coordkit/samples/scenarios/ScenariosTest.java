@@ -3,7 +3,7 @@ package io.coordkit.samples.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.checkout.CheckoutMain;
-import io.coordkit.samples.service.Program;
+import io.coordkit.samples.config.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

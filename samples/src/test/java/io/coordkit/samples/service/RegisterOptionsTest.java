@@ -2,6 +2,7 @@ package io.coordkit.samples.service;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.samples.config.Program;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

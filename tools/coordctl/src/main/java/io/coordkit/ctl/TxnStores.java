@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.TransactionSection;
-import io.coordkit.txn.core.internal.DetachedLogs;
+import io.coordkit.txn.core.internal.detached.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.twophase.SettingsTwoPhaseProvider;

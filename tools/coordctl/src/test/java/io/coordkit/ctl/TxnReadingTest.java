@@ -15,7 +15,7 @@ import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.core.internal.BranchCodec;
-import io.coordkit.txn.core.internal.DetachedLogs;
+import io.coordkit.txn.core.internal.detached.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;

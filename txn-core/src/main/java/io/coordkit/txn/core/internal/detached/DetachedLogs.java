@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal;
+package io.coordkit.txn.core.internal.detached;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;

@@ -1,7 +1,7 @@
-package io.coordkit.samples.service;
+package io.coordkit.samples.config;
 
 import io.coordkit.CoordException;
-import io.coordkit.samples.config.Configuration;
+import io.coordkit.samples.service.StartupException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
