@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
  * Tests what a coordinator tells the caller of a transaction. Also tests transactions inside others, and work in the
  * caller's database that commits with the transaction. Part of {@link CoordinatorContract}.
  */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class CallerRules extends TryRules {
     @Test
     final void T51_anInterruptDuringTheTriesAborts() throws Exception {
@@ -95,11 +94,11 @@ abstract class CallerRules extends TryRules {
         Queue<Outcome<String>> inner = new ConcurrentLinkedQueue<>();
         Outcome<String> outer = tcc.begin(gid).timeout(patience()).run(tx -> {
             try {
-                inner.add(tcc.begin(gid + "-inner").run(nested -> nested.enlist("two", PAYLOAD)));
+                inner.add(tcc.begin(gid + "-inner").run(nested -> enlist(nested, "two", PAYLOAD)));
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            return tx.enlist("one", PAYLOAD);
+            return enlist(tx, "one", PAYLOAD);
         });
         assertThat(outer).isInstanceOf(Outcome.Committed.class);
         assertThat(inner).containsExactly(new Outcome.Joined<>(gid, "1"));
@@ -116,11 +115,11 @@ abstract class CallerRules extends TryRules {
         assertThatThrownBy(() -> tcc.begin(gid).timeout(patience()).run(tx -> {
                     try {
                         return tcc.begin(gid + "-inner").run(nested -> {
-                            nested.enlist("two", PAYLOAD);
+                            enlist(nested, "two", PAYLOAD);
                             throw new IllegalArgumentException("no more");
                         });
                     } catch (IllegalArgumentException e) {
-                        return tx.enlist("one", PAYLOAD);
+                        return enlist(tx, "one", PAYLOAD);
                     } catch (InterruptedException e) {
                         throw new IllegalStateException(e);
                     }
@@ -141,14 +140,14 @@ abstract class CallerRules extends TryRules {
                 ? ScriptedParticipant.never()
                 : Optional.empty());
         Outcome<String> outcome =
-                tcc.begin(gid).timeout(patience()).awaitPhase2(patience()).run(tx -> tx.enlist("two", PAYLOAD));
+                tcc.begin(gid).timeout(patience()).awaitPhase2(patience()).run(tx -> enlist(tx, "two", PAYLOAD));
         assertThat(outcome).isInstanceOf(Outcome.Committed.class);
         assertThat(two.effects(gid, CONFIRM)).isEqualTo(1);
         two.script(call -> call.operation() == CONFIRM ? ScriptedParticipant.never() : Optional.empty());
         assertThat(tcc.begin(gid + "-silent")
                         .timeout(patience())
                         .awaitPhase2(Duration.ofMillis(50))
-                        .run(tx -> tx.enlist("two", PAYLOAD)))
+                        .run(tx -> enlist(tx, "two", PAYLOAD)))
                 .as("the outcome after the maximum wait for phase two")
                 .isInstanceOf(Outcome.Committed.class);
     }
@@ -202,8 +201,8 @@ abstract class CallerRules extends TryRules {
                 .timeout(patience())
                 .run(
                         tx -> {
-                            tx.enlist("one", PAYLOAD);
-                            tx.enlist("two", PAYLOAD);
+                            enlist(tx, "one", PAYLOAD);
+                            enlist(tx, "two", PAYLOAD);
                             return "value";
                         },
                         (connection, value) -> work.run(connection));
@@ -227,7 +226,7 @@ abstract class CallerRules extends TryRules {
             do { // a slow machine may have no time for a call before the deadline
                 timeout = timeout.multipliedBy(2);
                 run = gid + "-" + timeout.toMillis() + id;
-                outcome = tcc.begin(run).timeout(timeout).run(tx -> tx.enlist("two", PAYLOAD));
+                outcome = tcc.begin(run).timeout(timeout).run(tx -> enlist(tx, "two", PAYLOAD));
             } while (two.deliveries(run, TRY) == 0);
             assertThat(outcome)
                     .isInstanceOfSatisfying(

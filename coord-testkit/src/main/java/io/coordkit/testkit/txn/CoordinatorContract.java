@@ -31,7 +31,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 public abstract class CoordinatorContract extends RunOnceRules {
     @Test
     final void T57_aParticipantThatAsks_isToldTheDecisionAboutItsBranch() throws Exception {
@@ -105,7 +104,7 @@ public abstract class CoordinatorContract extends RunOnceRules {
                 .as("the decision stands")
                 .isTrue();
         String resolved = gid + "-resolved";
-        assertThat(tcc.begin(resolved).timeout(patience()).run(tx -> tx.enlist("two", PAYLOAD)))
+        assertThat(tcc.begin(resolved).timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD)))
                 .isInstanceOf(Outcome.Aborted.class);
         assertThat(tcc.outcome(resolved).orElseThrow().state()).isEqualTo(TxnState.ABORTED);
         await("the branch that was tried is cancelled", () -> two.effects(resolved, CANCEL) == 1);

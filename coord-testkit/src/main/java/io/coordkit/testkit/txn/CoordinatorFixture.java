@@ -11,6 +11,7 @@ import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
+import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.AfterEach;
  * The methods that the test of a coordinator overrides, and the logs, coordinators and participants that all rules
  * share. Part of {@link CoordinatorContract}.
  */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class CoordinatorFixture {
     static final Duration SHORT = Duration.ofMillis(500);
     static final Duration SHORT_LEASE = Duration.ofSeconds(1);
@@ -111,8 +111,8 @@ abstract class CoordinatorFixture {
 
     Outcome<String> run(Tcc tcc, Duration timeout) throws InterruptedException {
         return tcc.begin(gid).timeout(timeout).run(tx -> {
-            tx.enlist("one", PAYLOAD);
-            tx.enlist("two", PAYLOAD);
+            enlist(tx, "one", PAYLOAD);
+            enlist(tx, "two", PAYLOAD);
             return "value";
         });
     }
@@ -131,7 +131,7 @@ abstract class CoordinatorFixture {
             try {
                 return tcc.begin(id).timeout(patience()).run(tx -> {
                     for (String participant : participants) {
-                        tx.enlist(participant, PAYLOAD);
+                        enlist(tx, participant, PAYLOAD);
                     }
                     return "value";
                 });
@@ -174,6 +174,11 @@ abstract class CoordinatorFixture {
                     new BranchCall(id, branch.id(), branch.participant(), TRY, 1, origin, branch.payload(), "");
             (branch.participant().equals("one") ? one : two).answer(tried);
         }
+    }
+
+    @SuppressWarnings("deprecation") // the contract also holds for participants without a type
+    static String enlist(TccTransaction tx, String participant, byte[] payload) {
+        return tx.enlist(participant, payload);
     }
 
     static TxnBranch branch(String id, String participant) {

@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a coordinator does while its log does not answer, and afterwards. Part of {@link CoordinatorContract}. */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class LogOutageRules extends TakeoverRules {
     private final AtomicInteger probes = new AtomicInteger();
 
@@ -34,7 +33,7 @@ abstract class LogOutageRules extends TakeoverRules {
             Tcc tcc = coordinator(log);
             String id = gid + "-" + fate;
             log.nextDecision(fate);
-            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> tx.enlist("one", PAYLOAD));
+            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD));
             assertThat(outcome).isInstanceOf(Outcome.Unknown.class);
             await(
                     id + " settled",
@@ -56,7 +55,7 @@ abstract class LogOutageRules extends TakeoverRules {
     private boolean isRefused(Tcc tcc, List<String> unknown) {
         String id = gid + "-probe-" + probes.incrementAndGet();
         try {
-            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> tx.enlist("one", PAYLOAD));
+            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD));
             if (outcome instanceof Outcome.Unknown) {
                 unknown.add(id);
             }

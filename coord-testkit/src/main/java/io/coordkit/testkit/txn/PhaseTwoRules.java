@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a coordinator confirms and cancels branches after the decision. Part of {@link CoordinatorContract}. */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class PhaseTwoRules extends CallerRules {
     @Test
     final void T45_aSilentBranch_delaysNeitherTheAnswerNorOtherBranches() throws Exception {
@@ -120,7 +119,7 @@ abstract class PhaseTwoRules extends CallerRules {
                 .containsExactly("one");
 
         String alone = gid + "-alone";
-        assertThat(tcc.begin(alone).timeout(patience()).run(tx -> tx.enlist("two", PAYLOAD)))
+        assertThat(tcc.begin(alone).timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD)))
                 .isInstanceOf(Outcome.Committed.class);
         await(
                 "the transaction is finished",
@@ -167,9 +166,9 @@ abstract class PhaseTwoRules extends CallerRules {
             invalid.put(id, each);
             Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> {
                 for (int i = 1; i < branches; i++) {
-                    tx.enlist("two", PAYLOAD);
+                    enlist(tx, "two", PAYLOAD);
                 }
-                return tx.enlist("two", PAYLOAD);
+                return enlist(tx, "two", PAYLOAD);
             });
             assertThat(outcome).as("%s", each).isInstanceOf(Outcome.Committed.class);
             await(each + ": all are confirmed", () -> two.effects(id, CONFIRM) == branches);

@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link TxnService#runOnce}. Part of {@link CoordinatorContract}. */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class RunOnceRules extends LogOutageRules {
     @Test
     final void T90_runOnce_runsNoGidThatIsRunningOrDecided_andWaitsForTheDecision() throws Exception {
@@ -48,7 +47,7 @@ abstract class RunOnceRules extends LogOutageRules {
         String lost = gid + "-lost";
         log.nextDecision(Fate.WRITTEN);
         assertThat(tcc.runOnce(
-                        lost, wait, () -> tcc.begin(lost).timeout(patience()).run(tx -> tx.enlist("one", PAYLOAD))))
+                        lost, wait, () -> tcc.begin(lost).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD))))
                 .isInstanceOf(Outcome.Committed.class);
     }
 }

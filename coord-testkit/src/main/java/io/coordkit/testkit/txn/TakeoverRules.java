@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
  * Tests how another coordinator takes over the transactions of a coordinator that dies, closes or only seems to be
  * dead. Part of {@link CoordinatorContract}.
  */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class TakeoverRules extends PhaseTwoRules {
     @Test
     final void T49_whereverACoordinatorDies_itsSuccessorCompletesEverything() throws Exception {
@@ -60,8 +59,8 @@ abstract class TakeoverRules extends PhaseTwoRules {
         Thread caller = new Thread(() -> {
             try {
                 answer.complete(first.begin(key).timeout(patience()).run(tx -> {
-                    tx.enlist("one", PAYLOAD);
-                    return tx.enlist("two", PAYLOAD);
+                    enlist(tx, "one", PAYLOAD);
+                    return enlist(tx, "two", PAYLOAD);
                 }));
             } catch (RuntimeException | InterruptedException e) {
                 answer.completeExceptionally(e);
@@ -145,7 +144,7 @@ abstract class TakeoverRules extends PhaseTwoRules {
         tcc.close();
         assertThat(answer.get(patience().toSeconds(), TimeUnit.SECONDS)).isInstanceOf(Outcome.Aborted.class);
         assertThat(log.status(gid).orElseThrow().state()).isEqualTo(TxnState.ABORTING);
-        assertThatThrownBy(() -> tcc.begin(gid + "-2").run(tx -> tx.enlist("one", PAYLOAD)))
+        assertThatThrownBy(() -> tcc.begin(gid + "-2").run(tx -> enlist(tx, "one", PAYLOAD)))
                 .isInstanceOf(IllegalStateException.class);
         one.removeScript();
         coordinator("second", log, Map.of("one", one, "two", two));

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests how a coordinator tries the branches of a transaction and then decides. Part of {@link CoordinatorContract}.
  */
-@SuppressWarnings("deprecation") // the contract also holds for participants without a type
 abstract class TryRules extends CoordinatorFixture {
     private static final byte[] OTHER_PAYLOAD = {4};
 
@@ -108,7 +107,7 @@ abstract class TryRules extends CoordinatorFixture {
 
     private long triesUntil(Duration timeout, Tcc tcc) throws InterruptedException {
         String late = gid + "-late-" + timeout.toMillis();
-        assertThat(tcc.begin(late).timeout(timeout).run(tx -> tx.enlist("two", PAYLOAD)))
+        assertThat(tcc.begin(late).timeout(timeout).run(tx -> enlist(tx, "two", PAYLOAD)))
                 .isInstanceOf(Outcome.Aborted.class);
         return two.deliveries(late, TRY);
     }
@@ -133,7 +132,7 @@ abstract class TryRules extends CoordinatorFixture {
         });
         Tcc tcc = coordinator(log);
         run(tcc);
-        tcc.begin(gid + "-refused").timeout(patience()).run(tx -> tx.enlist("two", PAYLOAD));
+        tcc.begin(gid + "-refused").timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD));
         await("both reached their second phase", () -> checked.get() >= 2);
         assertThat(early).isEmpty();
     }
@@ -148,9 +147,9 @@ abstract class TryRules extends CoordinatorFixture {
         Tcc other = coordinator("second", log, Map.of("one", one, "two", two));
         assertThat(run(other)).isEqualTo(first);
         Outcome<String> more = other.begin(gid).timeout(patience()).run(tx -> {
-            tx.enlist("one", OTHER_PAYLOAD);
-            tx.enlist("two", PAYLOAD);
-            tx.enlist("two", PAYLOAD);
+            enlist(tx, "one", OTHER_PAYLOAD);
+            enlist(tx, "two", PAYLOAD);
+            enlist(tx, "two", PAYLOAD);
             return "value";
         });
         assertThat(more).as("outcome with an additional branch").isEqualTo(first);
@@ -168,10 +167,10 @@ abstract class TryRules extends CoordinatorFixture {
     final void T50_otherWorkUnderACommittedGid_isCancelled_andNotReportedAsCommitted() throws Exception {
         TxnLog log = log();
         Tcc tcc = coordinator(log);
-        tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist("one", PAYLOAD));
+        tcc.begin(gid).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD));
         awaitState(log, TxnState.COMMITTED);
 
-        Outcome<String> other = tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist("two", PAYLOAD));
+        Outcome<String> other = tcc.begin(gid).timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD));
 
         assertThat(other).isInstanceOf(Outcome.Unknown.class);
         await("the other work is cancelled", () -> two.effects(gid, CANCEL) == 1);
@@ -216,11 +215,11 @@ abstract class TryRules extends CoordinatorFixture {
         TxnLog log = log();
         Tcc tcc = coordinator(log);
         assertThatThrownBy(() -> tcc.begin(gid).run(tx -> {
-                    tx.enlist("one", PAYLOAD);
+                    enlist(tx, "one", PAYLOAD);
                     throw new UnsupportedOperationException("as asked");
                 }))
                 .isInstanceOf(UnsupportedOperationException.class);
-        assertThatThrownBy(() -> tcc.begin(gid).run(tx -> tx.enlist("nobody", PAYLOAD)))
+        assertThatThrownBy(() -> tcc.begin(gid).run(tx -> enlist(tx, "nobody", PAYLOAD)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("nobody");
         for (Duration bad : List.of(Duration.ZERO, Duration.ofHours(2))) {

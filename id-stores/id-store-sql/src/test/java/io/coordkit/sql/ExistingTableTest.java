@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Coordkit's tables are refused at the start if someone has created or changed them so that results could be wrong. */
-@SuppressWarnings("deprecation") // the released way to the checks of tables
 class ExistingTableTest {
     private static final AtomicInteger databases = new AtomicInteger();
     private static final MariaDbServer SERVER = Servers.shared().mariaDb();

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Coordkit's tables on PostgreSQL: how they are created, and which changes to them are refused at the start. */
-@SuppressWarnings("deprecation") // the released way to the checks of tables
 class PostgreSqlTablesTest {
     private static final AtomicInteger databases = new AtomicInteger();
     private static final PostgreSqlServer SERVER = Servers.shared().postgreSql();
