@@ -1,8 +1,8 @@
 package io.coordkit.samples.order;
 
 import io.coordkit.samples.service.StartupException;
+import io.coordkit.samples.service.Tables;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.sql.SqlSchema;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -73,7 +73,6 @@ final class CancelKindColumn {
      * there would be no table {@code orders}. Here the old table exists until the copy is complete, and the next start
      * repeats an interrupted copy.
      */
-    @SuppressWarnings("deprecation") // an application would use a migration tool
     private static boolean copyOnH2(Connection connection, Statement statement) throws SQLException {
         if (!exists(statement, "orders", "cancel_kind")) {
             if (hasPrepared(statement)) {
@@ -86,7 +85,7 @@ final class CancelKindColumn {
         }
         statement.execute("DROP TABLE IF EXISTS orders");
         statement.execute("DROP INDEX IF EXISTS orders_by_state");
-        SqlSchema.create(connection, "orders", CancelKindColumn.class);
+        Tables.create(connection, CancelKindColumn.class, "orders");
         statement.execute("INSERT INTO orders (" + RELEASED + ") SELECT " + RELEASED + " FROM " + OLD);
         statement.execute("DROP TABLE " + OLD);
         return true;

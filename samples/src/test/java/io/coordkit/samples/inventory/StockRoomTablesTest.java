@@ -10,10 +10,16 @@ import io.coordkit.samples.inventory.delivery.Deliveries;
 import io.coordkit.testkit.server.Servers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -86,6 +92,28 @@ class StockRoomTablesTest {
             assertThat(counters(stock.jdbi())).containsExactly("A 15 11 4", "B 10 10 0");
             baskets.giveBack("one");
             assertThat(counters(stock.jdbi())).containsExactly("A 15 15 0", "B 10 10 0");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "POSTGRESQL"})
+    void servicesThatStartAtOnce_allGetTheTables(Kind kind) throws Exception {
+        int services = 6;
+        CyclicBarrier together = new CyclicBarrier(services);
+        ExecutorService threads = Executors.newFixedThreadPool(services);
+        try (HikariDataSource database = new HikariDataSource()) {
+            database.setJdbcUrl(kind.url.get());
+            Stock.in(database);
+            Callable<Boolean> start = () -> {
+                together.await();
+                return StockRoomTables.in(database).isPresent();
+            };
+
+            for (Future<Boolean> hasTables : threads.invokeAll(Collections.nCopies(services, start))) {
+                assertThat(hasTables.get()).isTrue();
+            }
+        } finally {
+            threads.shutdown();
         }
     }
 
