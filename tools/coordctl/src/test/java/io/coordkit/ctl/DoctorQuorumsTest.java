@@ -32,6 +32,7 @@ class DoctorQuorumsTest {
                     .exits(ExitCode.DONE)
                     .hasNo("unchecked")
                     .has("ok", "rights")
+                    .has("ok", "compaction", "--auto-compaction-retention")
                     .has("warning", "members")
                     .has("warning", "ttl");
             assertThat(client.getKVClient().get(bytes("any")).get().getHeader().getRevision())

@@ -48,6 +48,7 @@ final class EtcdChecks {
                                     alarm -> list.problem(
                                             "etcd has the alarm " + alarm.getAlarmType() + ", and refuses writes",
                                             "Remove its cause, for NOSPACE with etcdctl compact and defrag. Then run etcdctl alarm disarm")));
+            list.check("compaction", "", () -> EtcdHistory.USUAL.check(etcd.getKVClient(), bytes(keys), list));
             list.check("members", "The cluster survives the loss of one member", () -> {
                 long voting = list.await(etcd.getClusterClient().listMember()).getMembers().stream()
                         .filter(member -> !member.isLearner())
