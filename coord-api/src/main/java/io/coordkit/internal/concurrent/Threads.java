@@ -2,6 +2,7 @@ package io.coordkit.internal.concurrent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,11 +54,15 @@ public final class Threads {
         return thread;
     }
 
+    /** Returns an executor for rare tasks. It starts a thread for each task, so there is nothing to close. */
+    public Executor perTask(String name) {
+        return task -> start(name, task);
+    }
+
     /** Runs a task on a new thread, and returns its result or throws its exception. An interrupt does not end the wait. */
     public <T> T call(String name, Supplier<T> task) {
         try {
-            return CompletableFuture.supplyAsync(task, work -> start(name, work))
-                    .join();
+            return CompletableFuture.supplyAsync(task, perTask(name)).join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;

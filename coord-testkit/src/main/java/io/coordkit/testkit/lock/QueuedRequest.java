@@ -77,7 +77,7 @@ final class QueuedRequest {
             again = grant == 0 && woken;
         }
         if (failure != null) {
-            CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(RETRY.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(this::wake);
             return;
         }

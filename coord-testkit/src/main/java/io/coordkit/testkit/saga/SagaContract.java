@@ -44,7 +44,8 @@ public abstract class SagaContract extends SleepRules {
         Sagas first = process(saga);
         Sagas second = process(saga).register(another);
         assertThat(first.find(id)).isEmpty();
-        CompletableFuture<SagaRun> racing = CompletableFuture.supplyAsync(() -> second.start(saga, id, "input"));
+        CompletableFuture<SagaRun> racing =
+                CompletableFuture.supplyAsync(() -> second.start(saga, id, "input"), task -> new Thread(task).start());
         SagaRun run = first.start(saga, id, "input");
         assertThat(List.of(run.isNew(), racing.join().isNew())).containsExactlyInAnyOrder(true, false);
         awaitArrival(inAction);

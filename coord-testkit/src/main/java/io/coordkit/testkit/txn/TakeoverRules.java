@@ -132,13 +132,15 @@ abstract class TakeoverRules extends PhaseTwoRules {
             return ScriptedParticipant.never();
         });
         Tcc tcc = coordinator(log);
-        CompletableFuture<Outcome<String>> answer = CompletableFuture.supplyAsync(() -> {
-            try {
-                return run(tcc, patience().multipliedBy(2));
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        CompletableFuture<Outcome<String>> answer = CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return run(tcc, patience().multipliedBy(2));
+                    } catch (InterruptedException e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                task -> new Thread(task).start());
         assertThat(tried.await(patience().toSeconds(), TimeUnit.SECONDS)).isTrue();
         tcc.close();
         tcc.close();

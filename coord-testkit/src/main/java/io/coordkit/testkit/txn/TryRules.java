@@ -87,10 +87,12 @@ abstract class TryRules extends CoordinatorFixture {
             }
             return lost.get() % 2 == 0
                     ? ScriptedParticipant.noAnswer()
-                    : Optional.of(CompletableFuture.supplyAsync(() -> {
-                        two.answer(call);
-                        throw new IllegalStateException("the answer was lost");
-                    }));
+                    : Optional.of(CompletableFuture.supplyAsync(
+                            () -> {
+                                two.answer(call);
+                                throw new IllegalStateException("the answer was lost");
+                            },
+                            task -> new Thread(task).start()));
         });
         Tcc tcc = coordinator(log());
         assertThat(run(tcc)).isInstanceOf(Outcome.Committed.class);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * Shows and releases mutexes for operators. To list their names, it runs the command {@code SCAN} on every primary.
@@ -22,13 +23,15 @@ final class RedisAdmin implements AdminBackend {
     private final RedisLockBackend backend;
     private final RedisReadWriteLocks readWrite;
     private final RedisConnection redis;
+    private final Executor scans;
     private final RedisScript inspect = RedisScript.load(RedisAdmin.class, "admin-inspect");
     private final RedisScript revoke = RedisScript.load(RedisAdmin.class, "admin-revoke");
 
-    RedisAdmin(RedisLockBackend backend, RedisReadWriteLocks readWrite, RedisConnection redis) {
+    RedisAdmin(RedisLockBackend backend, RedisReadWriteLocks readWrite, RedisConnection redis, Executor scans) {
         this.readWrite = readWrite;
         this.backend = backend;
         this.redis = redis;
+        this.scans = scans;
     }
 
     @Override
@@ -58,14 +61,11 @@ final class RedisAdmin implements AdminBackend {
                 revoked);
     }
 
-    /**
-     * Runs on the JDK's common thread pool, because this call blocks. The caller's thread and the threads of the
-     * client library must not block.
-     */
+    /** A scan blocks, which the caller's thread and the threads of the client library must not do. */
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
         return CompletableFuture.supplyAsync(
-                () -> RedisLockScan.ofMutexes(prefix).all(redis).limit(limit).toList());
+                () -> RedisLockScan.ofMutexes(prefix).all(redis).limit(limit).toList(), scans);
     }
 
     @Override
@@ -86,7 +86,7 @@ final class RedisAdmin implements AdminBackend {
 
     @Override
     public Optional<AdminBackend> side(Access access) {
-        return Optional.of(new RedisReadWriteAdmin(readWrite, redis, access));
+        return Optional.of(new RedisReadWriteAdmin(readWrite, redis, access, scans));
     }
 
     static boolean isDone(List<Object> reply) {

@@ -1,6 +1,7 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Provides locks that are stored on one Redis server or in a Redis cluster. Thread-safe. */
@@ -46,6 +48,7 @@ final class RedisLockBackend implements LockBackend {
     private final RedisHandOvers handOvers = new RedisHandOvers();
     private final RedisRenewals renewals = new RedisRenewals(this);
     private final RedisReadWriteLocks readWrite = new RedisReadWriteLocks(this);
+    private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
     private final LockGuarantees guarantees;
     private final int maxSkipped;
 
@@ -158,7 +161,7 @@ final class RedisLockBackend implements LockBackend {
 
     @Override
     public Optional<AdminBackend> admin() {
-        return Optional.of(new RedisAdmin(this, readWrite, redis));
+        return Optional.of(new RedisAdmin(this, readWrite, redis, scans));
     }
 
     @Override

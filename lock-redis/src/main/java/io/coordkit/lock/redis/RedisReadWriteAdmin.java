@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** Shows and releases the readers or the writers of read-write locks for operators. Thread-safe. */
 final class RedisReadWriteAdmin implements AdminBackend {
@@ -21,13 +22,15 @@ final class RedisReadWriteAdmin implements AdminBackend {
 
     private final RedisReadWriteLocks locks;
     private final RedisConnection redis;
+    private final Executor scans;
     private final Access side;
     private final RedisScript inspect = RedisScript.load(RedisReadWriteAdmin.class, "share-inspect");
     private final RedisScript revoke = RedisScript.load(RedisReadWriteAdmin.class, "share-revoke");
 
-    RedisReadWriteAdmin(RedisReadWriteLocks locks, RedisConnection redis, Access side) {
+    RedisReadWriteAdmin(RedisReadWriteLocks locks, RedisConnection redis, Access side, Executor scans) {
         this.locks = locks;
         this.redis = redis;
+        this.scans = scans;
         this.side = side;
     }
 
@@ -59,11 +62,14 @@ final class RedisReadWriteAdmin implements AdminBackend {
     /** Runs on the JDK's common thread pool, as {@link RedisAdmin#list} does. */
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
-        return CompletableFuture.supplyAsync(() -> RedisLockScan.ofReadWriteLocks(prefix)
-                .all(redis)
-                .filter(name -> number(report(name).toCompletableFuture().join(), 0) > 0)
-                .limit(limit)
-                .toList());
+        return CompletableFuture.supplyAsync(
+                () -> RedisLockScan.ofReadWriteLocks(prefix)
+                        .all(redis)
+                        .filter(name ->
+                                number(report(name).toCompletableFuture().join(), 0) > 0)
+                        .limit(limit)
+                        .toList(),
+                scans);
     }
 
     @Override

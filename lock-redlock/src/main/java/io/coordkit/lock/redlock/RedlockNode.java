@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.redis.internal.ChannelRights;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisScript;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +27,7 @@ final class RedlockNode {
     private final NodeScripts scripts;
     private final List<String> rules;
     private final ChannelRights rights;
+    private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
 
     /**
      * @param label the node's name in messages, without user and password
@@ -124,8 +127,10 @@ final class RedlockNode {
     CompletableFuture<Set<String>> names(String prefix) {
         return connection
                 .client()
-                .thenApplyAsync(redis -> RedlockKeys.lockNames(redis.scan(RedlockKeys.locks(prefix)), prefix)
-                        .collect(Collectors.toSet()));
+                .thenApplyAsync(
+                        redis -> RedlockKeys.lockNames(redis.scan(RedlockKeys.locks(prefix)), prefix)
+                                .collect(Collectors.toSet()),
+                        scans);
     }
 
     /** Returns some of these names, in place of the keys of the step. */

@@ -48,7 +48,7 @@ final class NodeRemovals {
 
     private synchronized void later(Duration delay, Runnable retry) {
         if (withoutTimer) {
-            CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS)
+            CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                     .execute(retry);
         } else {
             scheduled.add(retry);

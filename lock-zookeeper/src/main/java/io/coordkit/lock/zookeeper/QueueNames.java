@@ -6,6 +6,7 @@ import static io.coordkit.lock.zookeeper.ZooKeeperCalls.requireOk;
 import io.coordkit.ConfigurationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +20,15 @@ final class QueueNames {
 
     private final ZooKeeperCalls calls;
     private final String top;
+    private final Executor sorting;
     private volatile @Nullable Listing kept;
 
     private record Listing(String prefix, List<String> names) {}
 
-    QueueNames(ZooKeeperCalls calls, String top) {
+    QueueNames(ZooKeeperCalls calls, String top, Executor sorting) {
         this.calls = calls;
         this.top = top;
+        this.sorting = sorting;
     }
 
     /** Returns the names that begin with the prefix. */
@@ -50,7 +53,8 @@ final class QueueNames {
                                     .toList();
                             kept = new Listing(prefix, names);
                             return names;
-                        });
+                        },
+                        sorting);
     }
 
     /** An answer that is too large for the client would end its session, and with it all its locks. */

@@ -44,7 +44,7 @@ final class ZooKeeperAdmin implements AdminBackend {
         this.calls = backend.calls();
         this.side = side;
         this.readsOnly = readsOnly;
-        this.names = new QueueNames(calls, top());
+        this.names = new QueueNames(calls, top(), backend.background());
     }
 
     /**

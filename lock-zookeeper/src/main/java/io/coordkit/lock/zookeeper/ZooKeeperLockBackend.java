@@ -3,6 +3,7 @@ package io.coordkit.lock.zookeeper;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.internal.concurrent.CallTimeouts;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
@@ -54,6 +56,7 @@ final class ZooKeeperLockBackend implements LockBackend {
     private final KeyPrefix prefix;
     private final Runnable onClose;
     private final boolean isInspected;
+    private final Executor background = Threads.ofOpener().perTask("coordkit-zookeeper-list");
     private final ZooKeeperCalls calls;
     private final ZooKeeperSession session;
     private final ZooKeeperWakeups wakeups;
@@ -161,6 +164,11 @@ final class ZooKeeperLockBackend implements LockBackend {
 
     ZooKeeperCalls calls() {
         return calls;
+    }
+
+    /** Runs work that takes too long for ZooKeeper's own thread. */
+    Executor background() {
+        return background;
     }
 
     ZooKeeperSession session() {

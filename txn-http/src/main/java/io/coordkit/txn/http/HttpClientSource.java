@@ -54,10 +54,6 @@ final class HttpClientSource {
         return new HttpClientSource(client, null);
     }
 
-    boolean isOwn() {
-        return factory != null;
-    }
-
     /** Empty after the close. */
     Optional<HttpClient> current() {
         return Optional.ofNullable(current.get());
@@ -77,7 +73,7 @@ final class HttpClientSource {
 
     void close() {
         HttpClient last = current.getAndSet(null);
-        if (last != null && isOwn()) {
+        if (last != null && factory != null) {
             shutDown(last);
         }
     }

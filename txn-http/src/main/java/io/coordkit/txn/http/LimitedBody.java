@@ -11,17 +11,21 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the body of an answer. Gives up as soon as it is known to be longer than the limit. */
 final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
     private final URI server;
     private final boolean declaredTooLong;
+    private final Consumer<TxnException> onTooLong;
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Flow.@Nullable Subscription subscription;
 
-    LimitedBody(URI server, HttpHeaders headers) {
+    /** @param onTooLong gets the reason, because the JDK may only report that the connection was closed */
+    LimitedBody(URI server, HttpHeaders headers, Consumer<TxnException> onTooLong) {
+        this.onTooLong = onTooLong;
         this.server = server;
         this.declaredTooLong = HttpProtocol.isTooLong(
                 headers.firstValue(HttpProtocol.CONTENT_LENGTH).orElse(null));
@@ -56,9 +60,11 @@ final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
     }
 
     private void giveUp() {
-        body.completeExceptionally(new TxnException(
+        TxnException reason = new TxnException(
                 "The answer from " + server + " does not count: it has more than " + HttpProtocol.MAX_BODY + " bytes",
-                null));
+                null);
+        onTooLong.accept(reason);
+        body.completeExceptionally(reason);
         Objects.requireNonNull(subscription).cancel();
     }
 

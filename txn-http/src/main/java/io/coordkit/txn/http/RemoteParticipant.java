@@ -33,7 +33,7 @@ final class RemoteParticipant implements BranchEndpoint {
 
     @Override
     public boolean mayBlock() {
-        return sender.mayBlock();
+        return false;
     }
 
     @Override

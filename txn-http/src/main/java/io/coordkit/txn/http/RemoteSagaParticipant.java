@@ -38,7 +38,7 @@ final class RemoteSagaParticipant implements SagaEndpoint {
 
     @Override
     public boolean mayBlock() {
-        return sender.mayBlock();
+        return false;
     }
 
     @Override

@@ -21,13 +21,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to one URL, and limits the time until the last byte of each answer. Thread-safe.
@@ -35,6 +40,9 @@ import javax.net.ssl.SSLHandshakeException;
  * <p>A server may close an idle connection while a request is on its way. All requests of the protocol can be repeated,
  * so a request whose connection breaks is sent once more at once. The JDK does that only for GET. If it breaks
  * again, a gateway may have forgotten all idle connections, so the last attempt uses a new client.
+ *
+ * <p>Each open request has a thread, so callers must limit their number. {@link HttpClient#sendAsync} would need no
+ * thread. But it reports failures through the JDK's common pool, which the application may keep busy.
  */
 final class RequestSender {
     /** If a call is given up after this time, and no other call was answered, the connections may be lost. */
@@ -44,7 +52,9 @@ final class RequestSender {
     private final HttpClientSource clients;
     private final SharedSecrets secrets;
     private final CallLimit limit;
-    private final DelayedTasks alarms = new DelayedTasks(Threads.ofOpener());
+    private final Threads threads = Threads.ofOpener();
+    private final ExecutorService senders = threads.chores("coordkit-http-request", Integer.MAX_VALUE);
+    private final DelayedTasks alarms = new DelayedTasks(threads);
     private final LongSupplier ticker = System::nanoTime;
     private final RetryAfter retryAfter = new RetryAfter(alarms);
 
@@ -60,11 +70,6 @@ final class RequestSender {
         this.clients = clients;
         this.secrets = access.secrets();
         this.limit = limit;
-    }
-
-    /** A client of the application may block, for example with an executor that runs tasks on the calling thread. */
-    boolean mayBlock() {
-        return !clients.isOwn();
     }
 
     /** Sends a request. If the returned future is cancelled, the request's connection is closed. */
@@ -129,45 +134,43 @@ final class RequestSender {
             answer.completeExceptionally(closed());
             return;
         }
-        CompletableFuture<?> exchange = client.sendAsync(toHttp(request), head -> receive(request, head, answer));
-        var unused = exchange.whenComplete((response, failure) -> {
-            if (failure == null || answer.isDone()) {
-                return;
-            }
-            Throwable cause = Objects.requireNonNullElse(
-                    failure instanceof CompletionException ? failure.getCause() : null, failure);
-            if (isBrokenConnection(cause) && (attempt == 1 || (attempt == 2 && replaceBroken(client)))) {
-                exchange(request, answer, attempt + 1);
-            } else {
-                answer.completeExceptionally(cause instanceof TxnException ? cause : noAnswer(cause));
-            }
-        });
-        unused = answer.whenComplete((received, failure) -> {
-            if (failure != null) {
-                exchange.cancel(true);
+        HttpRequest http = toHttp(request);
+        AtomicReference<@Nullable TxnException> tooLong = new AtomicReference<>();
+        FutureTask<HttpResponse<byte[]>> exchange =
+                new FutureTask<>(() -> client.send(http, head -> new LimitedBody(uri, head.headers(), tooLong::set)));
+        var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
+        // The answer is completed after the task, so that its interrupt cannot reach the caller's code.
+        senders.execute(() -> {
+            exchange.run();
+            try {
+                answer.complete(received(request, exchange.get()));
+            } catch (ExecutionException e) {
+                Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                TxnException refusal = tooLong.get();
+                if (refusal != null) {
+                    answer.completeExceptionally(refusal);
+                } else if (isBrokenConnection(cause) && (attempt == 1 || (attempt == 2 && replaceBroken(client)))) {
+                    exchange(request, answer, attempt + 1);
+                } else {
+                    answer.completeExceptionally(noAnswer(cause));
+                }
+            } catch (CancellationException e) {
+                // The answer has failed already.
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         });
     }
 
-    /** Completes the answer directly. The JDK's own future needs a thread of the common pool, which may be busy. */
-    private LimitedBody receive(
-            HttpMessage request, HttpResponse.ResponseInfo head, CompletableFuture<ReceivedAnswer> answer) {
+    private ReceivedAnswer received(HttpMessage request, HttpResponse<byte[]> response) {
         Map<String, String> headers = new HashMap<>();
-        head.headers()
+        response.headers()
                 .map()
                 .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(", ", values)));
-        LimitedBody body = new LimitedBody(uri, head.headers());
-        var unused = body.getBody().whenComplete((bytes, failure) -> {
-            if (failure == null) {
-                answers.incrementAndGet(); // first, because the caller may send its next request at once
-                HttpMessage received = new HttpMessage(headers, bytes);
-                retryAfter.note(request, head.statusCode(), received);
-                answer.complete(new ReceivedAnswer(uri, secrets, request, head.statusCode(), received));
-            } else if (failure instanceof TxnException) {
-                answer.completeExceptionally(failure);
-            }
-        });
-        return body;
+        answers.incrementAndGet();
+        HttpMessage received = new HttpMessage(headers, response.body());
+        retryAfter.note(request, response.statusCode(), received);
+        return new ReceivedAnswer(uri, secrets, request, response.statusCode(), received);
     }
 
     private static boolean isBrokenConnection(Throwable failure) {
@@ -209,5 +212,6 @@ final class RequestSender {
     void close() {
         clients.close();
         running.forEach(answer -> answer.completeExceptionally(closed()));
+        senders.shutdown();
     }
 }

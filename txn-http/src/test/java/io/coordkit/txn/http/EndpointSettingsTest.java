@@ -93,7 +93,7 @@ class EndpointSettingsTest {
                 for (int i = 0; i < 2; i++) {
                     try (BranchEndpoint client = new HttpEndpointProvider().open(closing.url(), settings, PATIENCE)) {
                         assertThat(get(client.call(TRY))).isEqualTo(DONE);
-                        assertThat(client.mayBlock()).isTrue();
+                        assertThat(client.mayBlock()).isFalse();
                     }
                 }
             }

@@ -1,5 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,6 +42,7 @@ public final class RedissonConnection implements RedisConnection {
     private final boolean owned;
     private final RedissonReconnects reconnects;
     private final Optional<RedissonPipeline> pipeline;
+    private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
 
     private RedissonConnection(RedissonClient redisson, boolean owned) {
         this.redisson = redisson;
@@ -189,7 +192,7 @@ public final class RedissonConnection implements RedisConnection {
         return converting(() -> {
             if (!(redisson instanceof Redisson direct)) {
                 return CompletableFuture.supplyAsync(
-                        () -> new ScanStep(scan(pattern).toList(), ""));
+                        () -> new ScanStep(scan(pattern).toList(), ""), scans);
             }
             String mapped = nameInRedis(pattern);
             return RedissonScan.step(direct, mapped, from, count)
