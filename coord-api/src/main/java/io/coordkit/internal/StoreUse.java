@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public record StoreUse(String part, String address, String data) {
     /** Up to the parameters of a URL without an account. An {@code @} in them, as in {@code user=a@b}, ends no account. */
-    private static final Pattern PLAIN = Pattern.compile("[\\w:+]+//(?:[\\w.-]++(?::\\d+)?,?)++/[\\w./-]*(?=[?;])");
+    private static final Pattern PLAIN = Pattern.compile("[\\w:+-]+//(?:[\\w.-]++(?::\\d+)?,?)++/[\\w./-]*(?=[?;])");
 
     /** Removes the account and the parameters from the address. */
     public StoreUse {

@@ -3,7 +3,6 @@ package io.coordkit.sql;
 import io.coordkit.internal.sql.Dialect;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Shortens JDBC URLs for messages, and adds time limits to JDBC URLs. */
@@ -40,19 +39,12 @@ public final class JdbcUrl {
      */
     public static Map<String, String> limits(String jdbcUrl, Duration connect, Duration answer) {
         Map<String, String> limits = new TreeMap<>();
-        unit(jdbcUrl).ifPresent(unit -> {
+        Dialect.timeoutUnitOf(jdbcUrl).ifPresent(unit -> {
             limits.put("connectTimeout", inUnits(connect, unit));
             limits.put("socketTimeout", inUnits(answer, unit));
         });
         limits.keySet().removeIf(name -> jdbcUrl.contains(name + '='));
         return limits;
-    }
-
-    /** The unit in which a driver expects time limits; empty if it has none. */
-    private static Optional<Duration> unit(String jdbcUrl) {
-        return Dialect.all()
-                .flatMap(dialect -> dialect.timeoutUnit(jdbcUrl).stream())
-                .findFirst();
     }
 
     /** Rounds up, because 0 would mean that there is no limit. */

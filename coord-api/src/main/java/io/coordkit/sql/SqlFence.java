@@ -113,9 +113,16 @@ public final class SqlFence {
                             + " setAutoCommit(false) before enter, and commit after your writes",
                     table);
         }
-        long token = hold.token();
+        try {
+            return raise(sql, key, hold.token());
+        } catch (SQLException e) {
+            throw sql.dialect().asStandardConflict("The fence of table " + table, e);
+        }
+    }
+
+    private boolean raise(Statements sql, List<String> key, long token) throws SQLException {
         // Other nodes of Galera see only the locks of changed rows, and the row may have this token already.
-        long first = isOnGalera && !connection.getAutoCommit() ? token + 1 : token;
+        long first = isOnGalera && !sql.connection().getAutoCommit() ? token + 1 : token;
         int updated = store(sql, key, first, token);
         if (first != token && updated > 0) {
             updated = store(sql, key, token, first);

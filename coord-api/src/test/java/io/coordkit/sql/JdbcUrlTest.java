@@ -27,6 +27,12 @@ class JdbcUrlTest {
                     jdbc:mysql://db/shop?socketTimeout=7 | jdbc:mysql://db/shop?socketTimeout=7&connectTimeout=1500
                     jdbc:postgresql://db/shop?ssl=true | jdbc:postgresql://db/shop?ssl=true&connectTimeout=2&socketTimeout=30
                     jdbc:h2:mem:shop | jdbc:h2:mem:shop
+                    jdbc:h2:mem:mysql:a | jdbc:h2:mem:mysql:a
+                    jdbc:other://mysql:3306/a | jdbc:other://mysql:3306/a
+                    jdbc:otel:p6spy:postgresql:a | jdbc:otel:p6spy:postgresql:a?connectTimeout=2&socketTimeout=30
+                    jdbc:aws-wrapper:postgresql:a | jdbc:aws-wrapper:postgresql:a?connectTimeout=1500&socketTimeout=30000
+                    jdbc:p6spy:mariadb://db/a | jdbc:p6spy:mariadb://db/a?connectTimeout=1500&socketTimeout=30000
+                    jdbc:mysql+srv://db/a | jdbc:mysql+srv://db/a?connectTimeout=1500&socketTimeout=30000
                     """)
     void bounded_addsLimitsInTheUnitOfTheDriver_unlessTheUrlHasThem(String url, String bounded) {
         assertThat(JdbcUrl.bounded(url, Duration.ofMillis(1500), Duration.ofSeconds(30)))

@@ -50,6 +50,11 @@ public interface Dialect {
         return Stream.of(DatabaseKind.values()).map(Dialect::of);
     }
 
+    /** The unit in which the driver of this URL expects time limits. Empty if it has none, or is unknown. */
+    static Optional<Duration> timeoutUnitOf(String jdbcUrl) {
+        return all().flatMap(dialect -> dialect.timeoutUnit(jdbcUrl).stream()).findFirst();
+    }
+
     // The database and its driver
 
     /** A module with a protocol for each database chooses it by one {@code switch} on this value. */
@@ -76,7 +81,11 @@ public interface Dialect {
      */
     void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException;
 
-    /** Reads how this server, with the settings of this connection, differs from an ordinary one. */
+    /**
+     * Reads how this server, with the settings of this connection, differs from an ordinary one.
+     *
+     * @throws ConfigurationException if Coordkit cannot keep its promises on such a server
+     */
     ServerTraits traits(Statements sql) throws SQLException;
 
     /** The largest value that a statement can write. */
@@ -118,6 +127,17 @@ public interface Dialect {
 
     /** Returns the meaning of this database's own codes. Empty for all other failures, also of other databases. */
     Optional<SqlFailureKind> classify(SQLException failure);
+
+    /** The name of the server's time limit that has ended the session with this failure. */
+    Optional<String> exceededLimit(SQLException failure);
+
+    /**
+     * Gives a conflict the standard SQL state and a remedy, if this database reports it as a general error. Frameworks
+     * repeat a transaction only after that state. Returns all other failures unchanged.
+     *
+     * @param call names the call in the application's transaction, at the beginning of the message
+     */
+    SQLException asStandardConflict(String call, SQLException failure);
 
     /** Whether this failure of this database has rolled back the whole transaction, and not only its statement. */
     boolean hasRolledBack(SQLException failure, Statements sql);

@@ -43,7 +43,7 @@ public final class DriverSessionCheck {
      */
     public static void requireLasting(Connection connection, String database) throws SQLException {
         String url = connection.getMetaData().getURL();
-        if (url != null && MARIADB_MODE.matcher(url).matches()) {
+        if (url != null && MARIADB_MODE.matcher(WrappedUrls.plain(url)).matches()) {
             throw refusal(database, SEVERAL_HOSTS, ONE_HOST);
         }
         Optional<DriverTypes.Unwrapped> session = DriverTypes.unwrap(connection, MYSQL);

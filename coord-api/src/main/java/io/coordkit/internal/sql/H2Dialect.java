@@ -70,7 +70,7 @@ enum H2Dialect implements Dialect {
 
     @Override
     public Optional<String> mayVanish(String jdbcUrl) {
-        return jdbcUrl.startsWith("jdbc:h2:mem:")
+        return WrappedUrls.plain(jdbcUrl).startsWith("jdbc:h2:mem:")
                 ? Optional.of("This H2 database exists only in memory, and H2 deletes it when its last connection is"
                         + " closed. Ids would then repeat. Add ;DB_CLOSE_DELAY=-1 to the URL")
                 : Optional.empty();
@@ -151,6 +151,16 @@ enum H2Dialect implements Dialect {
             case 50004, 90011, 90046, 90066, 90113, 90138 -> Optional.of(SqlFailureKind.BAD_URL);
             default -> Optional.empty();
         };
+    }
+
+    @Override
+    public Optional<String> exceededLimit(SQLException failure) {
+        return Optional.empty();
+    }
+
+    @Override
+    public SQLException asStandardConflict(String call, SQLException failure) {
+        return failure;
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.coordkit.internal.sql;
 import static io.coordkit.internal.sql.SqlSyntax.anyOf;
 import static io.coordkit.internal.sql.SqlSyntax.between;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.sql.Types;
@@ -41,6 +43,8 @@ enum MySqlDialect implements Dialect {
     private static final String PACKET = "max_allowed_packet";
     private static final String SAFE_UPDATES = "sql_safe_updates";
     private static final String SYNC_WAIT = "wsrep_sync_wait";
+    private static final String GROUP = "group_replication_group_name";
+    private static final String SINGLE_PRIMARY = "group_replication_single_primary_mode";
     /** The bits for queries, for updates and deletions, and for inserts. */
     private static final int SYNC_ALL = 7;
 
@@ -50,6 +54,7 @@ enum MySqlDialect implements Dialect {
     private static final Pattern VARIABLE = Pattern.compile("@([\\w.$]*)");
     private static final int DEADLOCK = 1213;
     private static final int RECORD_CHANGED = 1020;
+    private static final String CONFLICT_STATE = "40001";
     private static final int NO_SUCH_SAVEPOINT = 1305;
     private static final SqlSyntax SYNTAX = syntaxWith(true, true);
     /** Source: "Statements That Cause an Implicit Commit" in the manuals of MySQL and MariaDB. */
@@ -79,7 +84,7 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public Optional<Duration> timeoutUnit(String jdbcUrl) {
-        return jdbcUrl.startsWith("jdbc:mysql:") || jdbcUrl.startsWith("jdbc:mariadb:")
+        return WrappedUrls.plain(jdbcUrl).matches("(?s)jdbc:(mysql|mysql\\+srv|mariadb):.*")
                 ? Optional.of(Duration.ofMillis(1))
                 : Optional.empty();
     }
@@ -144,7 +149,9 @@ enum MySqlDialect implements Dialect {
      */
     @Override
     public ServerTraits traits(Statements sql) throws SQLException {
-        Map<String, String> settings = variables(sql, "SESSION", "wsrep_on", "wsrep_provider", SYNC_WAIT, SAFE_UPDATES);
+        Map<String, String> settings =
+                variables(sql, "SESSION", "wsrep_on", "wsrep_provider", SYNC_WAIT, SAFE_UPDATES, GROUP, SINGLE_PRIMARY);
+        requireSinglePrimary(settings);
         boolean isGalera =
                 "ON".equalsIgnoreCase(settings.get("wsrep_on")) && !"none".equals(settings.get("wsrep_provider"));
         boolean lags = isGalera && (Long.parseLong(settings.getOrDefault(SYNC_WAIT, "0")) & SYNC_ALL) != SYNC_ALL;
@@ -152,6 +159,18 @@ enum MySqlDialect implements Dialect {
                 isGalera,
                 lags ? session(SYNC_WAIT, SYNC_ALL) : StatementSetting.NONE,
                 "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : StatementSetting.NONE);
+    }
+
+    /** The settings decide, and not the present members, because a further primary can join at any time. */
+    private static void requireSinglePrimary(Map<String, String> settings) {
+        if ("OFF".equalsIgnoreCase(settings.get(SINGLE_PRIMARY))
+                && !settings.getOrDefault(GROUP, "").isEmpty()) {
+            throw new ConfigurationException(
+                    "This MySQL server uses Group Replication with several primaries: " + SINGLE_PRIMARY
+                            + " is OFF. A row lock then holds only on one server, so messages could change their order, and"
+                            + " locks could fail. Run SELECT group_replication_switch_to_single_primary_mode(), and connect"
+                            + " to the primary");
+        }
     }
 
     @Override
@@ -227,6 +246,28 @@ enum MySqlDialect implements Dialect {
             case "S1009" -> message.contains("read-only") ? Optional.of(SqlFailureKind.READ_ONLY) : Optional.empty();
             default -> Optional.empty();
         };
+    }
+
+    @Override
+    public Optional<String> exceededLimit(SQLException failure) {
+        return Optional.empty();
+    }
+
+    @Override
+    public SQLException asStandardConflict(String call, SQLException failure) {
+        if (failure.getErrorCode() != RECORD_CHANGED || CONFLICT_STATE.equals(failure.getSQLState())) {
+            return failure;
+        }
+        if (failure.getCause() instanceof SQLException ofDriver && ofDriver.getErrorCode() == RECORD_CHANGED) {
+            return asStandardConflict(call, ofDriver);
+        }
+        return new SQLTransactionRollbackException(
+                call + " has failed, because another transaction has changed a row since this one began. Roll back"
+                        + " and repeat. To avoid this, use READ COMMITTED, or switch innodb_snapshot_isolation off."
+                        + " Cause: " + SqlFailureKind.reason(failure),
+                CONFLICT_STATE,
+                RECORD_CHANGED,
+                failure);
     }
 
     @Override

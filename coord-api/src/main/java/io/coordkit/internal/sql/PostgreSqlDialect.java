@@ -32,7 +32,7 @@ enum PostgreSqlDialect implements Dialect {
             anyOf("(COMMIT|END|ABORT|PREPARE TRANSACTION)\\b", "ROLLBACK\\b(?! ((WORK|TRANSACTION) )?TO\\b)");
     private static final Pattern ALL = anyOf("");
     /** The SQL states of failures of the connection, the server or the driver. A commit may stand after them. */
-    private static final Pattern UNKNOWN_RESULT = Pattern.compile("(08|53|57|58|99|XX)...|40003");
+    private static final Pattern UNKNOWN_RESULT = Pattern.compile("(08|53|57|58|99|XX)...|40003|25P04");
 
     @Override
     public DatabaseKind kind() {
@@ -44,9 +44,12 @@ enum PostgreSqlDialect implements Dialect {
         return Set.of("postgresql");
     }
 
+    /** The wrapper of AWS takes milliseconds, and converts them for the driver. */
     @Override
     public Optional<Duration> timeoutUnit(String jdbcUrl) {
-        return jdbcUrl.startsWith("jdbc:postgresql:") ? Optional.of(Duration.ofSeconds(1)) : Optional.empty();
+        return WrappedUrls.plain(jdbcUrl).startsWith("jdbc:postgresql:")
+                ? Optional.of(WrappedUrls.hasAwsWrapper(jdbcUrl) ? Duration.ofMillis(1) : Duration.ofSeconds(1))
+                : Optional.empty();
     }
 
     @Override
@@ -64,13 +67,15 @@ enum PostgreSqlDialect implements Dialect {
     /** Reads the settings in the session itself, because the account and the URL can override those of the server. */
     @Override
     public void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException {
-        record Risks(boolean crash, boolean machine, boolean failover) {}
+        record Risks(boolean crash, boolean machine, boolean failover, boolean silence) {}
         Risks risks = sql.one(
-                row -> new Risks(row.getBoolean(1), row.getBoolean(2), row.getBoolean(3)),
+                row -> new Risks(row.getBoolean(1), row.getBoolean(2), row.getBoolean(3), row.getBoolean(4)),
                 "SELECT current_setting('synchronous_commit') = 'off', current_setting('fsync') = 'off'"
                         + " OR current_setting('full_page_writes') = 'off', EXISTS (SELECT 1 FROM pg_stat_replication)"
                         + " AND (current_setting('synchronous_standby_names') = ''"
-                        + " OR current_setting('synchronous_commit') = 'local')");
+                        + " OR current_setting('synchronous_commit') = 'local'),"
+                        + " current_setting('synchronous_standby_names') <> ''"
+                        + " AND current_setting('client_min_messages') = 'error'");
         if (risks.crash()) {
             throw new ConfigurationException("PostgreSQL database " + database + " would lose acknowledged commits"
                     + " when its server crashes: synchronous_commit is off. Switch it on for this account: ALTER"
@@ -86,6 +91,11 @@ enum PostgreSqlDialect implements Dialect {
             warnings.accept("Database " + database
                     + " does not wait for its standby servers. A failover may lose acknowledged commits,"
                     + " and with them locks, transaction decisions or ids. Set synchronous_standby_names");
+        }
+        if (risks.silence()) {
+            warnings.accept("Database " + database
+                    + " sends no warnings, so a cancelled wait for a standby looks like a safe commit. A failover may"
+                    + " lose that commit. Set client_min_messages to warning for this account");
         }
     }
 
@@ -174,9 +184,30 @@ enum PostgreSqlDialect implements Dialect {
             case "55P03" -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
             case "42501" -> Optional.of(SqlFailureKind.NO_RIGHT);
             case "22P05" -> Optional.of(SqlFailureKind.UNSTORABLE_TEXT);
-            case "25P03" -> Optional.of(SqlFailureKind.LOST_CONNECTION); // the transaction was silent for too long
-            default -> state.startsWith("57P") ? Optional.of(SqlFailureKind.LOST_CONNECTION) : Optional.empty();
+            default -> hasEndedSession(failure) ? Optional.of(SqlFailureKind.LOST_CONNECTION) : Optional.empty();
         };
+    }
+
+    /** After any fatal error of the server, the driver finds the connection closed, and adds that as a second failure. */
+    private boolean hasEndedSession(SQLException failure) {
+        SQLException next = failure.getNextException();
+        return String.valueOf(failure.getSQLState()).startsWith("57P")
+                || exceededLimit(failure).isPresent()
+                || (next != null && "08006".equals(next.getSQLState()));
+    }
+
+    @Override
+    public Optional<String> exceededLimit(SQLException failure) {
+        return switch (String.valueOf(failure.getSQLState())) {
+            case "25P03" -> Optional.of("idle_in_transaction_session_timeout");
+            case "25P04" -> Optional.of("transaction_timeout");
+            default -> Optional.empty();
+        };
+    }
+
+    @Override
+    public SQLException asStandardConflict(String call, SQLException failure) {
+        return failure;
     }
 
     /** Every failure aborts the transaction, but the failure does not show whether a savepoint can repair it. */
@@ -217,11 +248,25 @@ enum PostgreSqlDialect implements Dialect {
     @Override
     public boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) throws SQLException {
         for (SQLWarning each = warnings.run(); each != null; each = each.getNextWarning()) {
-            if (String.valueOf(each.getMessage()).contains("wait for synchronous replication")) {
+            if (isAboutStandby(each)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /**
+     * The warning has no SQL state of its own, and the server translates its text. But it names the function of the server
+     * that has sent it. If a driver hides that name, each general warning leaves the commit in doubt.
+     */
+    private static boolean isAboutStandby(SQLWarning warning) {
+        try {
+            return "SyncRepWaitForLSN"
+                    .equals(new DriverTypes.Unwrapped(warning.getClass(), warning)
+                            .call("getServerErrorMessage.getRoutine"));
+        } catch (ReflectiveOperationException e) {
+            return "01000".equals(warning.getSQLState());
+        }
     }
 
     @Override

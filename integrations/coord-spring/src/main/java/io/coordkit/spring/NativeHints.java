@@ -31,6 +31,8 @@ final class NativeHints implements RuntimeHintsRegistrar {
             "org.postgresql.xa.PGXADataSource",
             "org.h2.jdbcx.JdbcDataSource",
             "org.postgresql.PGConnection",
+            "org.postgresql.util.PSQLWarning",
+            "org.postgresql.util.ServerErrorMessage",
             "com.zaxxer.hikari.HikariDataSource",
             "com.zaxxer.hikari.pool.HikariPool",
             "org.apache.tomcat.jdbc.pool.DataSource",

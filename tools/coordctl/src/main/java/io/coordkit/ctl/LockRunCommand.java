@@ -7,6 +7,7 @@ import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
@@ -84,7 +85,7 @@ final class LockRunCommand implements Subcommand {
         List<String> words = commandAfterDashes();
         Settings settings = call.application().require("locks");
         String uri = LockSetting.URI.get(settings);
-        if (uri.matches("(?is)(memory|jdbc:h2:mem):.*")) {
+        if (WrappedUrls.plain(uri).matches("(?is)(memory|jdbc:h2:mem):.*")) {
             throw new ConfigurationException(
                     "The lock store is in memory, so it excludes no other process. Check --profile, or name a server");
         }

@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.WrappedUrls;
 import java.util.regex.Pattern;
 
 /** Lets the tools of operators open an embedded H2 database, whose files only one process can use at a time. */
@@ -19,12 +20,12 @@ public final class EmbeddedFiles {
 
     /** Whether the database of this URL may have its files open in this process. */
     public static boolean mayBeOpenHere(String url) {
-        return url.matches("(?is)jdbc:h2:(?!mem:|tcp:|ssl:).*");
+        return WrappedUrls.plain(url).matches("(?is)jdbc:h2:(?!mem:|tcp:|ssl:).*");
     }
 
     /** Whether a connection to this URL keeps other processes out of the database. */
     public static boolean isUrl(String url) {
-        return URL.matcher(url).matches();
+        return URL.matcher(WrappedUrls.plain(url)).matches();
     }
 
     /**

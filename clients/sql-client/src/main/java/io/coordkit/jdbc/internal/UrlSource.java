@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.sql.JdbcUrl;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -10,19 +11,24 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a new connection to a JDBC URL for each use. It changes nothing in {@link DriverManager}, whose settings belong
  * to the whole JVM. Thread-safe.
  */
 public final class UrlSource implements OwnSource {
+    private static final org.slf4j.Logger log = LoggerFactory.getLogger(UrlSource.class);
+
     private final String url;
     private final DriverLogin login;
     private final Map<String, String> limits;
     private final Consumer<Connection> onOpen;
+    private final AtomicBoolean hasConnected = new AtomicBoolean();
     private volatile int loginTimeout;
 
     /**
@@ -44,7 +50,8 @@ public final class UrlSource implements OwnSource {
 
     /** Returns a URL with which the driver creates no database. Only H2 would do that. */
     public static String existing(String url) {
-        return url.startsWith("jdbc:h2:") && !url.toUpperCase(Locale.ROOT).contains(";IFEXISTS=")
+        return WrappedUrls.plain(url).startsWith("jdbc:h2:")
+                        && !url.toUpperCase(Locale.ROOT).contains(";IFEXISTS=")
                 ? url + ";IFEXISTS=TRUE"
                 : url;
     }
@@ -59,6 +66,12 @@ public final class UrlSource implements OwnSource {
         Properties properties = login.properties();
         limits.forEach(properties::putIfAbsent);
         Connection connection = DriverManager.getConnection(url, properties);
+        if (!hasConnected.getAndSet(true) && !WrappedUrls.hasKnownDriver(url)) {
+            log.warn(
+                    "Coordkit does not know the driver of {}, and cannot limit the time for connecting. If the server"
+                            + " does not answer, calls can wait for ever. Set the driver's own time limits in the URL",
+                    JdbcUrl.place(url));
+        }
         onOpen.accept(connection);
         return connection;
     }

@@ -5,6 +5,7 @@ import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.UrlSource;
 import io.coordkit.sql.JdbcUrl;
@@ -64,7 +65,7 @@ final class DatabaseChecks {
     /** H2 would create a missing database, and run the script of {@code INIT}. */
     static String harmless(String url) {
         return Stream.of(url.split(StoreFinder.BETWEEN_URLS, -1))
-                .map(one -> one.startsWith("jdbc:h2:")
+                .map(one -> WrappedUrls.plain(one).startsWith("jdbc:h2:")
                         ? one.replaceAll("(?i);(INIT|IFEXISTS)=(\\\\.|[^;\\\\])*+", "") + ";IFEXISTS=TRUE"
                         : one)
                 .collect(Collectors.joining(" "));
@@ -133,12 +134,16 @@ final class DatabaseChecks {
     private void mySql() {
         version("(5\\.|10\\.[0-5]\\.).*");
         primary("SELECT @@read_only");
+        list.check(
+                "replication",
+                "The server is in no MySQL group with several primaries",
+                () -> sql.dialect().traits(sql));
         idle(
                 "wait_timeout",
                 "SELECT @@wait_timeout",
                 "Set wait_timeout to some minutes, and longer than your pools keep idle connections");
         list.check("address", "The URL names one fixed server", () -> {
-            if (FAILOVER.matcher(store.uri()).matches()) {
+            if (FAILOVER.matcher(WrappedUrls.plain(store.uri())).matches()) {
                 String text = "With this URL, the driver may replace a connection in the middle of a transaction";
                 String remedy = "Name one fixed server address, and remove autoReconnect";
                 if (store.use() == Use.XA) {

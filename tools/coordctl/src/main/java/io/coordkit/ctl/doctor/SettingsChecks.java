@@ -6,6 +6,7 @@ import io.coordkit.config.internal.SagaSetting;
 import io.coordkit.config.internal.TccSetting;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.ctl.settings.ApplicationSettings;
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.txn.internal.NamedLogs;
 import java.time.Duration;
 import java.util.List;
@@ -51,11 +52,13 @@ final class SettingsChecks {
             if (store.isPooled() && store.use() == Use.SAGAS) {
                 sagaThreads(settings);
             }
-            if (store.uri().matches("(?is)jdbc:(postgresql|mysql|mariadb):.*")) {
+            Optional<Duration> unit = Dialect.timeoutUnitOf(store.uri());
+            if (unit.isPresent()) {
                 list.check(
                         "timeouts",
                         "Connections to the database have time limits",
-                        () -> Stream.of("connectTimeout", "socketTimeout").forEach(name -> timeout(store, name)));
+                        () -> Stream.of("connectTimeout", "socketTimeout")
+                                .forEach(name -> timeout(store, name, unit.get())));
             }
         }
 
@@ -132,8 +135,8 @@ final class SettingsChecks {
     }
 
     /** Coordkit adds both limits to a URL that it opens itself. */
-    private void timeout(ConfiguredStore store, String name) {
-        boolean inSeconds = store.uri().startsWith("jdbc:postgresql:");
+    private void timeout(ConfiguredStore store, String name, Duration unit) {
+        boolean inSeconds = unit.toSeconds() == 1;
         String remedy =
                 "Set " + (inSeconds ? "connectTimeout=5&socketTimeout=30" : "connectTimeout=5000&socketTimeout=30000")
                         + " in the URL";

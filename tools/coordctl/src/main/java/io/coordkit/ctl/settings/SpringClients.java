@@ -3,6 +3,7 @@ package io.coordkit.ctl.settings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.WrappedUrls;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
@@ -122,12 +123,13 @@ final class SpringClients {
 
     private String withSchemaOfHikari(String url) {
         // The drivers of MySQL and MariaDB call a database a catalog, unless the URL says otherwise.
-        String setting = HIKARI + (url.matches("jdbc:(mysql|mariadb):.*") ? "catalog" : "schema");
+        String setting =
+                HIKARI + (WrappedUrls.plain(url).matches("jdbc:(mysql|mysql\\+srv|mariadb):.*") ? "catalog" : "schema");
         if (url.matches("(?i).*(databaseTerm|useCatalogTerm)=SCHEMA.*")) {
             setting = HIKARI + "schema";
         }
         Optional<String> schema = sources.get(setting);
-        boolean isPostgreSql = url.startsWith("jdbc:postgresql:");
+        boolean isPostgreSql = WrappedUrls.plain(url).startsWith("jdbc:postgresql:");
         if (schema.isEmpty()) {
             return sources.get(CURRENT_SCHEMA)
                     .filter(path -> isPostgreSql && !url.matches(".*[?&]currentSchema=.*")) // the URL wins

@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.DriverSessionCheck;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.WrappedUrls;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class XaSuitability {
 
     /** Refuses a server, and an account that is no administrator. */
     public static void requireOfH2(Statements sql, String resource) throws SQLException {
-        String url = sql.connection().getMetaData().getURL();
+        String url = WrappedUrls.plain(sql.connection().getMetaData().getURL());
         if (url.startsWith("jdbc:h2:tcp:") || url.startsWith("jdbc:h2:ssl:")) {
             throw new ConfigurationException(
                     "Database '" + resource + "' is on an H2 server, which rolls back prepared branches"

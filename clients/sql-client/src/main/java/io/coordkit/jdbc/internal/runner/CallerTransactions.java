@@ -50,7 +50,7 @@ public final class CallerTransactions {
      */
     public <T> T store(Connection connection, String call, Write<T> write) throws SQLException {
         Optional<LocalTransaction> owner = requireOpen(connection, call);
-        return orRollbackOnly(connection, owner, () -> {
+        return orRollbackOnly(connection, call, owner, () -> {
             if (!runner.client.sameDatabase().isReachedBy(connection)) {
                 throw new IllegalStateException(call + " is refused, because this transaction is in "
                         + JdbcUrl.place(String.valueOf(connection.getMetaData().getURL()))
@@ -69,7 +69,7 @@ public final class CallerTransactions {
      */
     public <T> T join(Connection connection, String call, UserCodeRunner.Work<T> work) throws SQLException {
         Optional<LocalTransaction> owner = requireOpen(connection, call);
-        return orRollbackOnly(connection, owner, () -> {
+        return orRollbackOnly(connection, call, owner, () -> {
             if (owner.isPresent()) {
                 return work.run(owner.get());
             }
@@ -95,7 +95,8 @@ public final class CallerTransactions {
         return owner;
     }
 
-    private <T> T orRollbackOnly(Connection connection, Optional<LocalTransaction> owner, Statements.Call<T> work)
+    private <T> T orRollbackOnly(
+            Connection connection, String call, Optional<LocalTransaction> owner, Statements.Call<T> work)
             throws SQLException {
         int savepoint =
                 owner.map(local -> local.blocker().failedCalls.lastSavepoint()).orElse(0);
@@ -104,7 +105,7 @@ public final class CallerTransactions {
             if (owner.isPresent()) {
                 owner.get().blocker().allowImplicitCommits(false);
             }
-            return namingRemedy(work);
+            return namingRemedy(call, work);
         } catch (Exception | Error e) { // Kotlin and Lombok also throw undeclared exceptions
             if (owner.isPresent()) {
                 owner.get().blocker().failedCalls.add(savepoint, e);
@@ -115,12 +116,12 @@ public final class CallerTransactions {
         }
     }
 
-    private static <T> T namingRemedy(Statements.Call<T> work) throws SQLException {
+    private <T> T namingRemedy(String call, Statements.Call<T> work) throws SQLException {
         try {
             return work.run();
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) != SqlFailureKind.NEWER_TABLE) {
-                throw e;
+                throw dialect.asStandardConflict(call, e);
             }
             throw new SQLException(
                     e.getMessage() + ". A table was created after this transaction began, probably by the first use of"

@@ -73,7 +73,8 @@ final class BranchPreparation {
                 return XaErrors.isConflict(e)
                         ? ConflictRefusals.refusal(database)
                         : new BranchReply.Refused(
-                                BranchReply.Code.BUSINESS, "database '" + database + "' rolled back its changes");
+                                BranchReply.Code.BUSINESS,
+                                "database '" + database + "' rolled back its changes" + XaErrors.exceededLimit(e));
             }
             throw XaErrors.unanswered(database, "prepare", xid, e);
         }

@@ -99,7 +99,8 @@ final class PostgresXaResource implements XAResource {
             isOpen = false;
         } catch (SQLException e) {
             String state = e.getSQLState();
-            boolean isUnknown = e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*");
+            boolean isUnknown =
+                    e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*|25P04");
             throw withCode(e, isUnknown ? XAException.XAER_RMFAIL : XAException.XA_RBROLLBACK);
         }
     }

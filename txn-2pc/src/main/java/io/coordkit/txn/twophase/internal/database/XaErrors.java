@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;
@@ -30,6 +31,16 @@ public final class XaErrors {
                 && causes.stream()
                         .anyMatch(cause -> SqlFailureKind.of(cause).isContention()
                                 || (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK));
+    }
+
+    /** The end of an abort's reason, if a time limit of the server has ended the branch. Otherwise empty. */
+    public static String exceededLimit(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .flatMap(cause -> SqlFailureKind.cause(cause).stream())
+                .flatMap(cause -> Dialect.all().flatMap(dialect -> dialect.exceededLimit(cause).stream()))
+                .findFirst()
+                .map(limit -> ", because its " + limit + " had passed")
+                .orElse("");
     }
 
     /**
