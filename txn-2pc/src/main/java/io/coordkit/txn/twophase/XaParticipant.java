@@ -40,8 +40,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A participant in two-phase and three-phase commits, which has a database of its own. It is usually a separate service
@@ -69,7 +67,6 @@ import org.slf4j.LoggerFactory;
  * @param <P> the type of the payload
  */
 public final class XaParticipant<P> implements BranchEndpoint {
-    private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     /**
      * The user that {@code ResourceName} stores for all participants. For coordinators, it stores the random id of
      * their log instead. Such an id contains no spaces, so it is never equal to this text.
