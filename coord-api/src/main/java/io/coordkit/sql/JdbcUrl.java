@@ -34,8 +34,8 @@ public final class JdbcUrl {
     }
 
     /**
-     * Returns the driver's settings for these time limits, by name, as its URLs and its properties contain them. Leaves
-     * out the settings that are already in the URL.
+     * Returns the names and values of the JDBC driver's settings for these time limits. They can be used in a URL or as
+     * connection properties. Settings that the given URL already contains are left out.
      */
     public static Map<String, String> limits(String jdbcUrl, Duration connect, Duration answer) {
         Map<String, String> limits = new TreeMap<>();

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * {@code fence_token BIGINT NOT NULL}, both initially 0.
  *
  * <p>Call {@link #enter} in the transaction that writes the row, before the first read that a write depends on. The
- * method stores the token and locks the row until the transaction ends. With auto-commit on, that is at once, so no
- * later statement is protected. The fence then logs a warning, once.
+ * method stores the token and locks the row until the transaction ends. With auto-commit on, the row is unlocked at
+ * once, so no later statement is protected. The fence then logs a warning, once.
  *
  * <p>The era is a number that you configure. Raise it when the lock store is replaced, restored or rebuilt, because the
  * tokens of two stores cannot be compared. The row then accepts tokens of the new era, and refuses those of older eras.
@@ -52,7 +52,9 @@ public final class SqlFence {
     private volatile boolean isOnGalera;
 
     /**
-     * @param table the table to protect, a plain SQL identifier, which may follow that of a schema and a dot
+     * Creates a fence for one table.
+     *
+     * @param table the table to protect: a plain SQL identifier with an optional schema, such as {@code shop.stock}
      * @param keyColumn the column that identifies a row, a plain SQL identifier
      * @param era the number of the lock store, 0 or greater; see the description of this class
      */

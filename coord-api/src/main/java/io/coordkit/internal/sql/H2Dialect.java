@@ -104,8 +104,9 @@ enum H2Dialect implements Dialect {
     }
 
     /**
-     * The row and its indexes then differ, and every later update of the row fails. This was seen with H2 2.4.240 and
-     * 2.5.252, for databases in a file.
+     * Returns true, because H2 can damage a row if one transaction rolls it back while another one waits for it. The
+     * row and its indexes then no longer match, and every later update of the row fails. This was seen with H2 2.4.240
+     * and 2.5.252, for databases in a file.
      */
     @Override
     public boolean damagesAwaitedRows() {

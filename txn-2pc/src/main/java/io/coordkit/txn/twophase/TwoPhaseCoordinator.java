@@ -121,8 +121,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     }
 
     /**
-     * Returns the outcome from the transaction log, or from the only database of the transaction
-     * ({@link Builder#onePhase}). Changes nothing.
+     * Returns the outcome of a transaction, and changes nothing. The outcome is usually in the transaction log. If the
+     * transaction committed in one phase ({@link Builder#onePhase}), it is in the database that the transaction used.
      */
     @Override
     public Optional<TxnStatus> outcome(String gid) {
@@ -131,8 +131,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     }
 
     /**
-     * Returns the outcome, and aborts the transaction if it has none. With {@link Builder#onePhase}, first prevents
-     * each database from committing the transaction alone.
+     * Returns the outcome, and aborts the transaction if it has none. With {@link Builder#onePhase}, a database could
+     * still commit the transaction without the log. So this method first blocks such a commit in each database.
      */
     @Override
     public TxnStatus resolve(String gid) {

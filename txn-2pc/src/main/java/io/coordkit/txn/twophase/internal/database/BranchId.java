@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param number the branch's number in its transaction. A coordinator knows a participant's branch by this number, and
  *     a branch in its own database by the whole text
  * @param deadline the transaction's deadline by the log's clock; no commit is decided after it
- * @param connection the number of the connection on which the branch began, see {@link XaServer#initialize}
+ * @param connection the number of the connection on which the branch began
  * @param owner a short random id that shows which coordinators or participants the branch belongs to, see
  *     {@link ResourceName#owner}; empty until the branch begins
  */
