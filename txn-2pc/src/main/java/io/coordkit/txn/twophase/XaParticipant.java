@@ -178,7 +178,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
                         .thenApply(TryReply::reply);
     }
 
-    /** Calls only pass work on to threads of this participant. */
+    /** Returns false, because each call is only passed to the participant's own threads. */
     @Override
     public boolean mayBlock() {
         return false;
@@ -285,7 +285,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
          * <p>Choose a time that is longer than most network outages and process pauses, so that these do no harm. Also
          * leave time for the decision, which may need several attempts to reach the branch.
          *
-         * @param patience the given time, 100 ms to 1 day
+         * @param patience how long a branch waits without any message before it ends by itself, 100 ms to 1 day
          */
         public Builder<P> endsAlone(Duration patience) {
             if (patience.compareTo(Duration.ofMillis(100)) < 0 || patience.compareTo(Duration.ofDays(1)) > 0) {
@@ -336,15 +336,18 @@ public final class XaParticipant<P> implements BranchEndpoint {
         }
 
         /**
-         * Holds locks around the work of each branch: all of them, or none. They are acquired before the branch takes a
-         * connection, and released when it has voted. From then on, only the database's row locks protect the branch.
-         * The work gets the locks by {@link XaStep#hold}, and is rolled back if one is known to be lost at its end.
-         * Commit and rollback run without locks.
+         * Makes the work of each branch run under distributed locks, such as one lock for each product of an order. A
+         * branch gets all its locks or none. They are acquired before the branch takes a connection, and released when
+         * it has voted. From then on, only the database's row locks protect the branch. The work gets the locks by
+         * {@link XaStep#hold}, and is rolled back if one is known to be lost at its end. Commit and rollback run
+         * without locks.
          *
          * <p>If a lock stays busy, the branch is refused with the business code {@code busy}. If the store of the locks
-         * does not answer, the call fails, and the coordinator repeats it. A repeated call needs the locks again, unless
-         * the first one is still running. So it may be refused although the branch is prepared, which is then rolled
-         * back.
+         * does not answer, the call fails, and the coordinator repeats it.
+         *
+         * <p>The answer to a successful prepare may be lost. The repeated call then needs the locks again, and is
+         * refused if they stay busy. The prepared branch is then rolled back. A repeat needs no locks while the first
+         * call is still running.
          *
          * @param client the caller closes it, after the participant
          * @param wait how long a branch waits for all its locks; zero to 366 days
@@ -357,8 +360,9 @@ public final class XaParticipant<P> implements BranchEndpoint {
         }
 
         /**
-         * Runs the work of each branch inside the hook. Neither a kit's hook nor a bean applies to this participant. Its
-         * connections come from a pool of its own, so the hook cannot choose or prepare them.
+         * Sets a hook that runs around the work of each branch, for example to set the tenant. This participant uses
+         * only the hook that you pass here, and not the hook of a kit or a Spring bean. It has its own pool of
+         * connections, so the hook cannot choose or prepare the connection.
          */
         public Builder<P> hook(StepHook newHook) {
             hook = HookRunner.of(newHook);
