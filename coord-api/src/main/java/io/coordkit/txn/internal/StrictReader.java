@@ -4,7 +4,7 @@ import io.coordkit.txn.Codec;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 
-/** A codec that knows its format well enough to find an operator's typing errors; see {@link SettledResults}. */
+/** A codec that knows its format well enough to find an operator's typing errors; see {@code SettledResults}. */
 public interface StrictReader {
     /** Describes the bytes of a value, so that an operator can type them. */
     String format();

@@ -7,7 +7,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.GuardedCalls;
-import io.coordkit.txn.internal.SettledResults;
+import io.coordkit.txn.core.internal.SettledResults;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;

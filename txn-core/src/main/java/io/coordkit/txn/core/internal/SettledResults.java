@@ -1,7 +1,9 @@
-package io.coordkit.txn.internal;
+package io.coordkit.txn.core.internal;
 
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.internal.StoredValues.Expected;
+import io.coordkit.txn.internal.StrictReader;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;
