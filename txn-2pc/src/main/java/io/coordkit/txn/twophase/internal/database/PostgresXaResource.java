@@ -99,8 +99,7 @@ final class PostgresXaResource implements XAResource {
             isOpen = false;
         } catch (SQLException e) {
             String state = e.getSQLState();
-            boolean isUnknown =
-                    e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*|25P04");
+            boolean isUnknown = e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*");
             throw withCode(e, isUnknown ? XAException.XAER_RMFAIL : XAException.XA_RBROLLBACK);
         }
     }
