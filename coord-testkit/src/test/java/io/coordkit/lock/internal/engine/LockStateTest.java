@@ -3,30 +3,13 @@ package io.coordkit.lock.internal.engine;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.Answer;
-import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
-import io.coordkit.observe.CoordEvent;
-import io.coordkit.testkit.time.ManualScheduler;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The transitions of a lock and what they ask for, without a client, threads or a store. */
-class LockStateTest {
-    private static final LockOptions OPTIONS = LockOptions.DEFAULTS;
-
-    private final ManualScheduler time = new ManualScheduler();
-    private final EffectQueue effects = new EffectQueue();
-    private final LockState state = lock(false);
-    private final Recorder asked = new Recorder();
-
+class LockStateTest extends LockTransitions {
     @Test
     void firstWaiter_sendsARequest_andAGrantGoesToIt() {
         Waiter waiter = join();
@@ -78,16 +61,6 @@ class LockStateTest {
         time.pause(ofSeconds(20));
         state.renewed(request, time.nanoTime(), new Renewal.Extended(OPTIONS.ttl()), null);
         assertThat(carriedOut()).as("an answer after the deadline").containsExactly("lost", "retired");
-    }
-
-    private LockState lock(boolean keepsOrder) {
-        return new LockState(
-                LockId.mutex("a"),
-                OPTIONS,
-                new LockTiming(time, OPTIONS.ttl()),
-                effects,
-                keepsOrder,
-                request -> new NoCandidacy());
     }
 
     @Test
@@ -175,113 +148,5 @@ class LockStateTest {
         assertThat(carriedOut()).isEmpty();
         inOrder.releaseAnswered(released, null);
         assertThat(carriedOut()).containsExactly("retired");
-    }
-
-    /** Acquires the lock, releases it, and requests it again without waiting for a busy lock. */
-    @SuppressWarnings("NullAway") // the state needs the hold only to find its onLost actions, and here it has none
-    private Waiter releaseAndTryAgain(LockState lock) {
-        assertThat(lock.join(Waiter.withWait(time.nanoTime(), ofSeconds(60)))).isTrue();
-        assertThat(carriedOut()).containsExactly("request");
-        lock.answered(asked.lastRequest(), new Answer.Granted(7, OPTIONS.ttl()), null);
-        assertThat(carriedOut()).hasSize(1);
-        lock.close(asked.lastOwnership(), null);
-        assertThat(carriedOut()).containsExactly("LockReleased", "release");
-        Waiter next = Waiter.withoutWait(time.nanoTime());
-        assertThat(lock.join(next)).isTrue();
-        return next;
-    }
-
-    private Waiter join() {
-        Waiter waiter = Waiter.withWait(time.nanoTime(), ofSeconds(60));
-        assertThat(state.join(waiter)).isTrue();
-        return waiter;
-    }
-
-    private List<String> carriedOut() {
-        asked.lines.clear();
-        for (Consumer<LockEffects> effect : effects.takeAll()) {
-            effect.accept(asked);
-        }
-        return asked.lines;
-    }
-
-    /** Writes down what is asked for. */
-    private static final class Recorder implements LockEffects {
-        private final List<String> lines = new ArrayList<>();
-        private final List<LockRequest> requests = new ArrayList<>();
-        private final List<LockOwnership> ownerships = new ArrayList<>();
-
-        LockRequest lastRequest() {
-            return requests.get(requests.size() - 1);
-        }
-
-        LockOwnership lastOwnership() {
-            return ownerships.get(ownerships.size() - 1);
-        }
-
-        @Override
-        public void request(LockRequest request, boolean once) {
-            requests.add(request);
-            lines.add("request");
-        }
-
-        @Override
-        public void release(LockRequest request) {
-            lines.add("release");
-        }
-
-        @Override
-        public void schedule(RetryTimer timer, Duration delay, Consumer<LockState> transition) {
-            lines.add("schedule " + delay);
-        }
-
-        @Override
-        public void acquired(Waiter waiter, LockOwnership given, boolean handedOver) {
-            ownerships.add(given);
-            lines.add("acquired " + given.token());
-        }
-
-        @Override
-        public void lost(LockOwnership ownership, List<Runnable> listeners, String reason) {
-            lines.add("lost");
-        }
-
-        @Override
-        public void runListener(Runnable listener) {
-            lines.add("listener");
-        }
-
-        @Override
-        public void observe(CoordEvent event) {
-            lines.add(event.getClass().getSimpleName());
-        }
-
-        @Override
-        public void callFailed(LockRequest request, String call, Throwable failure, boolean first) {
-            lines.add(call + " failed");
-        }
-
-        @Override
-        public void releaseUnacknowledged() {
-            lines.add("release unacknowledged");
-        }
-
-        @Override
-        public void retired() {
-            lines.add("retired");
-        }
-    }
-
-    /** Never called. */
-    private static final class NoCandidacy implements Candidacy {
-        @Override
-        public CompletionStage<Answer> request() {
-            return new CompletableFuture<>();
-        }
-
-        @Override
-        public CompletionStage<Void> abandon() {
-            return new CompletableFuture<>();
-        }
     }
 }
