@@ -19,9 +19,14 @@ final class BranchCalls {
 
     /** The answer is {@code done}, {@code failed}, or the code of a refusal. */
     static CompletableFuture<String> begin(BranchEndpoint participant, String gid, Operation operation, int attempt) {
+        return begin(
+                participant,
+                new BranchCall(gid, "1", "payments", operation, attempt, ORIGIN, Payload.of(new byte[] {'a'}), ""));
+    }
+
+    static CompletableFuture<String> begin(BranchEndpoint participant, BranchCall call) {
         return participant
-                .call(new BranchCall(
-                        gid, "1", "payments", operation, attempt, ORIGIN, Payload.of(new byte[] {'a'}), ""))
+                .call(call)
                 .thenApply(reply -> reply instanceof BranchReply.Refused refused
                         ? refused.code().name()
                         : "done")
