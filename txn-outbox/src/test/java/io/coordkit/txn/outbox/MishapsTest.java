@@ -11,6 +11,7 @@ import io.coordkit.testkit.Patiently;
 import java.io.IOException;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,7 @@ class MishapsTest {
     void undeclaredExceptionOfTheWork_freesTheId() throws Exception {
         try (Outbox outbox = SqlOutbox.builder(Database.H2.shared()).open();
                 Connection connection = Database.H2.shared().getConnection()) {
-            Inbox inbox = outbox.inbox("undeclared");
+            Inbox inbox = outbox.inbox("undeclared-" + UUID.randomUUID());
             connection.setAutoCommit(false);
 
             assertThatIOException()
