@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** The database of a participant, for all tests of one class. */
 final class GuardDatabase implements BeforeAllCallback, AfterAllCallback {
     private final Supplier<String> url;
-    private final HikariDataSource pool = new HikariDataSource();
+    private HikariDataSource pool = new HikariDataSource();
 
     GuardDatabase(Supplier<String> url) {
         this.url = url;
@@ -35,5 +35,6 @@ final class GuardDatabase implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void afterAll(ExtensionContext context) {
         pool.close();
+        pool = new HikariDataSource(); // PIT runs a class many times in one JVM
     }
 }

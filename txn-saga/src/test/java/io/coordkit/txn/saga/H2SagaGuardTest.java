@@ -3,6 +3,8 @@ package io.coordkit.txn.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
@@ -14,6 +16,8 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -76,6 +80,27 @@ class H2SagaGuardTest extends GuardCases {
             assertThat(get(participant.act(call(run, "reserve"))).result()).isPresent();
         }
         assertThat(effects(call(run, "reserve"))).hasSize(1);
+    }
+
+    @Test
+    void aHook_surroundsOnlyTheCompensationThatUndoesAnAction_andSeesItsRequest() throws Exception {
+        List<Object> hooked = new CopyOnWriteArrayList<>();
+        PartContext context = PartContext.alone();
+        context.service().hook = HookRunner.of((call, work) -> {
+            hooked.add(call.input());
+            work.run();
+        });
+        get(participant().act(asking(call(run, "done"), "book")));
+
+        try (SagaEndpoint participant = guarded(ParticipantType.of("stock", Codec.text(), Codec.bytes()))
+                .open(context)) {
+            for (String step : List.of("not-done", "done", "done")) {
+                assertThat(get(participant.compensate(call(run, step)))).isEqualTo(new BranchReply.Done());
+            }
+        }
+
+        assertThat(hooked).containsExactly("book");
+        assertThat(effects(call(run, "done"))).hasSize(2);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** A database for all tests of one class, with a table in which local steps record their effects. */
 final class SagaDatabase implements BeforeAllCallback, AfterAllCallback {
     private final Supplier<String> create;
-    private final HikariDataSource pool = new HikariDataSource();
+    private HikariDataSource pool = new HikariDataSource();
 
     SagaDatabase(Supplier<String> create) {
         this.create = create;
@@ -38,6 +38,7 @@ final class SagaDatabase implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void afterAll(ExtensionContext context) {
         pool.close();
+        pool = new HikariDataSource(); // PIT runs a class many times in one JVM
     }
 
     String url() {
