@@ -42,6 +42,10 @@ class InboxTest extends Deliveries {
         assertThatIllegalStateException()
                 .isThrownBy(() -> inbox.once("m1", connection -> {}))
                 .withMessageContaining("done in part");
+        assertThatIllegalStateException()
+                .as("inside the work for another id")
+                .isThrownBy(() -> inbox.once("batch", connection -> inbox.once(connection, "m1", same -> {})))
+                .withMessageContaining("done in part");
     }
 
     @Test
