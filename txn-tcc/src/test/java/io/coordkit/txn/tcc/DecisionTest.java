@@ -1,14 +1,17 @@
 package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TransactionalLog;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
 import java.lang.reflect.InvocationHandler;
@@ -16,6 +19,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,14 +57,28 @@ class DecisionTest {
                 throw e.getCause();
             }
         };
-        Class<?>[] types = {TransactionalLog.class};
-        try (Tcc tcc = coordinator((TxnLog) Proxy.newProxyInstance(getClass().getClassLoader(), types, overtaken))
-                .open()) {
+        try (Tcc tcc = coordinator(proxy(overtaken)).open()) {
             Outcome<String> outcome = tcc.begin("order").timeout(LONG).run(tx -> "value", (connection, value) -> {
                 throw new SQLException("duplicate key", "23505");
             });
 
             assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+        }
+    }
+
+    @Test
+    void otherWorkOfTheSameCoordinator_withTheSameGidAndDeadline_isNotTakenForTheOwnCommit() throws Exception {
+        List<TxnBranch> other = List.of(new TxnBranch("1", "payments", Payload.of(new byte[0])));
+        InvocationHandler overtaken = (proxy, method, arguments) -> {
+            if (arguments != null && arguments[0] instanceof TxnProposal own) {
+                log.decide(new TxnProposal(own.gid(), own.decision(), own.deadline(), own.coordinator(), other));
+            }
+            return method.invoke(log, arguments);
+        };
+        try (Tcc tcc = coordinator(proxy(overtaken)).open()) {
+            Outcome<String> outcome = tcc.begin("order").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+
+            assertThatThrownBy(outcome::orElseThrow).hasStackTraceContaining("[payments] instead of [stock]");
         }
     }
 
@@ -78,6 +96,11 @@ class DecisionTest {
 
             assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
         }
+    }
+
+    private static TxnLog proxy(InvocationHandler calls) {
+        return (TxnLog) Proxy.newProxyInstance(
+                DecisionTest.class.getClassLoader(), new Class<?>[] {TransactionalLog.class}, calls);
     }
 
     private static TccCoordinator.Builder coordinator(TxnLog on) {
