@@ -1,7 +1,7 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults coverage bench coordctl format settings docs docs-test javadoc release
+.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -53,6 +53,9 @@ faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M 
 coverage: ## run the tests with JaCoCo, and write one report to target/coverage; MODULE=lock-redis measures one module
 	scripts/install-test-servers
 	scripts/coverage $(MODULE)
+
+mutations: ## plant mistakes in the core classes with PIT, and count those that the tests detect; SUBJECT=locks runs one subject
+	scripts/mutations $(SUBJECT)
 
 bench: ## run the benchmarks; BENCH=regex selects some
 	scripts/install-test-servers

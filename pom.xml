@@ -777,6 +777,12 @@
           <version>${pitest-junit.version}</version>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <!-- The scope test would hide it from the main code of coord-testkit. -->
+          <scope>provided</scope>
+        </dependency>
       </dependencies>
     </profile>
     <!-- For scripts/release. Maven Central asks for sources and Javadoc even of a module that has no public class. -->
