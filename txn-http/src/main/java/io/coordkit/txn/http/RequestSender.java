@@ -25,9 +25,9 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -53,7 +53,7 @@ final class RequestSender {
     private final SharedSecrets secrets;
     private final CallLimit limit;
     private final Threads threads = Threads.ofOpener();
-    private final ExecutorService senders = threads.chores("coordkit-http-request", Integer.MAX_VALUE);
+    private final ThreadPoolExecutor senders = threads.chores("coordkit-http-request", Integer.MAX_VALUE);
     private final DelayedTasks alarms = new DelayedTasks(threads);
     private final LongSupplier ticker = System::nanoTime;
     private final RetryAfter retryAfter = new RetryAfter(alarms);
@@ -70,6 +70,12 @@ final class RequestSender {
         this.clients = clients;
         this.secrets = access.secrets();
         this.limit = limit;
+    }
+
+    /** From now on, further requests wait until an open one has ended. That wait counts towards their time limit. */
+    void limitOpenRequests(int most) {
+        senders.setCorePoolSize(most);
+        senders.setMaximumPoolSize(most);
     }
 
     /** Sends a request. If the returned future is cancelled, the request's connection is closed. */
