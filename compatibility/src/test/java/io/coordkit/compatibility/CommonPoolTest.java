@@ -17,6 +17,7 @@ import io.coordkit.testkit.internal.BusyCommonPool;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.HttpEndpoints;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -90,7 +91,7 @@ class CommonPoolTest {
         }
 
         private static void callServerThatHangsUp() throws IOException {
-            HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", HttpExchange::close);
             server.start();
             URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
