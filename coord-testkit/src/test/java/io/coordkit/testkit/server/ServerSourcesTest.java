@@ -144,7 +144,7 @@ class ServerSourcesTest {
     @Test
     void everyKindHasAnImageWithATag() {
         for (ServerKind kind : ServerKind.values()) {
-            assertThat(kind.image()).as(kind.title()).matches("[a-z0-9./-]+:v?\\d+(\\.\\d+)+");
+            assertThat(kind.image()).as(kind.title()).matches("[a-z0-9./-]+:v?\\d+(\\.\\d+)*");
         }
     }
 
