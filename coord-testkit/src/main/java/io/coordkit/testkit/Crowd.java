@@ -37,6 +37,7 @@ public final class Crowd {
         Queue<Thread> crowd = new ConcurrentLinkedQueue<>();
         ExecutorService threads = Executors.newFixedThreadPool(tasks.size(), task -> {
             Thread thread = new Thread(task);
+            thread.setDaemon(true); // a test beside this one may look for threads that keep the JVM running
             crowd.add(thread);
             return thread;
         });

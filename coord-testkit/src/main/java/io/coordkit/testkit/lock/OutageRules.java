@@ -154,19 +154,25 @@ abstract class OutageRules extends AnswerRules {
 
     @Rule
     void L60_anUnclosedClientDoesNotKeepItsProgramRunning() throws Exception {
-        Set<Thread> before = nonDaemonThreads();
+        Set<Thread> before = nonDaemonThreads(Set.of());
         LockClient client = client(LONG_TTL);
         Hold held = client.mutex(name).acquire(patience());
         CompletableFuture<Hold> waiting = client(LONG_TTL).mutex(name).acquireAsync(LONG_WAIT);
         // Netty has one more thread, which all its users share. It ends after one idle second.
-        Patiently.await("only daemon threads", patience(), () -> before.containsAll(nonDaemonThreads()));
+        long began = System.nanoTime();
+        for (Set<Thread> added = nonDaemonThreads(before); !added.isEmpty(); added = nonDaemonThreads(before)) {
+            TooLate.check(began + patience().toNanos(), "the end of %s, which are no daemon threads", added);
+            Patiently.pause(began);
+        }
         held.close();
         waiting.get(patience().toMillis(), TimeUnit.MILLISECONDS).close();
     }
 
-    private static Set<Thread> nonDaemonThreads() {
+    /** Leaves out the threads that JUnit starts for the other rules. */
+    private static Set<Thread> nonDaemonThreads(Set<Thread> except) {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> !thread.isDaemon())
+                .filter(thread -> !thread.isDaemon() && !except.contains(thread))
+                .filter(thread -> !thread.getName().startsWith("junit-"))
                 .collect(Collectors.toSet());
     }
 }
