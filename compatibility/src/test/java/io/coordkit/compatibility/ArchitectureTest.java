@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaFieldAccess;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.sql.DatabaseKind;
 import java.lang.reflect.Method;
@@ -27,11 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Connections, threads and the knowledge of databases each have one place in the library's modules. */
 class ArchitectureTest {
-    private static final JavaClasses LIBRARY = new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/io/coordkit/compatibility/"))
-            .withImportOption(location -> !location.contains("/io/coordkit/testkit/"))
-            .withImportOption(location -> !location.contains("/io/coordkit/samples/"))
-            .importPackages("io.coordkit");
+    private static final JavaClasses LIBRARY = MainCode.LIBRARY;
 
     /** The outermost classes that make such an access, without {@code io.coordkit}. */
     private static Set<String> classesWith(Predicate<JavaAccess<?>> kind) {

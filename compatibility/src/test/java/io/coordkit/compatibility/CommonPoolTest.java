@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.tngtech.archunit.core.domain.JavaAccess;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
@@ -42,13 +41,9 @@ class CommonPoolTest {
 
     @Test
     void noClassOfTheLibrary_usesThePool() {
-        List<JavaAccess<?>> accesses = new ClassFileImporter()
-                        .withImportOption(location ->
-                                !location.matches(Pattern.compile(".*/io/coordkit/(compatibility|testkit|samples)/.*")))
-                        .importPackages("io.coordkit")
-                        .stream()
-                        .flatMap(type -> type.getAccessesFromSelf().stream())
-                        .toList();
+        List<JavaAccess<?>> accesses = MainCode.LIBRARY.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .toList();
 
         assertThat(accesses)
                 .isNotEmpty()

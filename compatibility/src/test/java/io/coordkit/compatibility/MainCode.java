@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -23,6 +24,13 @@ final class MainCode {
     private static final Pattern MODULE = Pattern.compile("<module>(?!benchmarks|examples)(.+)</module>");
 
     static final JavaClasses CLASSES = new ClassFileImporter().importPaths(classFolders());
+
+    /** Those of the library modules on the class path. A second import would take much time and memory. */
+    static final JavaClasses LIBRARY = CLASSES.that(
+                    JavaClass.Predicates.resideOutsideOfPackages("io.coordkit.testkit..", "io.coordkit.samples.."))
+            .that(DescribedPredicate.describe(
+                    "on the class path",
+                    type -> MainCode.class.getResource("/" + type.getName().replace('.', '/') + ".class") != null));
 
     private MainCode() {}
 
