@@ -49,7 +49,7 @@ class LockOwnershipTest extends LockTransitions {
     @Test
     void lockAfterItsDeadline_isNotHeld_andTheReasonNamesNoFailureBeforeTheLastRenewal() {
         LockRequest held = acquire(state);
-        state.renewed(held, time.nanoTime(), null, DOWN);
+        state.renewed(held, time.nanoTime(), null, new IllegalStateException("down"));
         state.renewed(held, time.nanoTime(), new Renewal.Extended(OPTIONS.ttl()), null);
 
         time.pause(OPTIONS.ttl());

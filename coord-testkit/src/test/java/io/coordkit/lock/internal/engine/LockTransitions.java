@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 
 /** What the tests of {@link LockState} share. They play the part of its driver, and write down the effects. */
 abstract class LockTransitions {
-    static final RuntimeException DOWN = new IllegalStateException("down");
     static final LockOptions OPTIONS = LockOptions.DEFAULTS;
 
     final ManualScheduler time = new ManualScheduler();

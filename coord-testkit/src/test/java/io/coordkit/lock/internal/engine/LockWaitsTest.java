@@ -63,7 +63,7 @@ class LockWaitsTest extends LockTransitions {
     void failedRequest_isRepeated_andATimeoutThenMeansUnreachable() {
         Waiter waiter = request(state);
 
-        state.answered(asked.lastRequest(), null, DOWN);
+        state.answered(asked.lastRequest(), null, new IllegalStateException("down"));
         assertThat(carriedOut()).last().asString().startsWith("schedule");
         state.woken(asked.lastRequest());
         assertThat(carriedOut()).containsExactly("request");
@@ -102,7 +102,7 @@ class LockWaitsTest extends LockTransitions {
         Waiter waiter = releaseAndTryAgain(state);
         join();
 
-        state.releaseAnswered(asked.lastRequest(), DOWN);
+        state.releaseAnswered(asked.lastRequest(), new IllegalStateException("down"));
 
         assertThat(carriedOut()).doesNotContain("request");
         assertFailed(waiter, LockUnreachableException.class, "not acknowledged the last release");
