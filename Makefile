@@ -21,7 +21,7 @@ check: ## lint the changed modules, and run the quick tests that need no server;
 	scripts/check $(MODULE)
 
 lint: ## check the format, warnings, null safety and the released API; MODULE=lock-redis checks one module
-	scripts/build-for-tests --lint $(if $(MODULE),:$(notdir $(MODULE:/=)))
+	scripts/build-for-tests --lint $(foreach name,$(MODULE),$(or $(wildcard $(name)),:$(name)))
 
 test: maven ## test every rule on one server of each kind; MODULE=lock-redis tests one module
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
