@@ -177,7 +177,7 @@ public final class CoordkitSetup {
      * {@link #asks}.
      *
      * <p>This has a risk. If a calling service dies after a try and before its decision, no cancel arrives. The
-     * reservation stays until an operator ends it, or until you restart the participant with {@link #asks}.
+     * reservation stays until you restart the participant with {@link #asks}.
      */
     public CoordkitSetup asksNobody() {
         unopened().asksNobody = true;
