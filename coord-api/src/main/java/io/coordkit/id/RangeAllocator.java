@@ -3,7 +3,8 @@ package io.coordkit.id;
 import java.util.Set;
 
 /**
- * Allocates ranges of ids from a store, separately for each tag. Ranges of one tag that are in use never overlap.
+ * Allocates ranges of ids from a store, separately for each tag. A tag is the name of a sequence of ids. Ranges of one
+ * tag that are in use never overlap.
  *
  * <p>Thread-safe. Each call may block for one round trip to the store.
  */

@@ -8,7 +8,10 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.classpath.VersionConflict;
 import java.util.Optional;
 
-/** Opens {@link RangeAllocator}s by URI. */
+/**
+ * Opens a {@link RangeAllocator} by the URI of its store, for example {@code jdbc:mysql://localhost/ids}. A range
+ * allocator reserves ranges of ids in a store.
+ */
 public final class RangeAllocators {
     private static final String MODULES = "id-store-sql, id-store-redis and id-store-etcd";
 

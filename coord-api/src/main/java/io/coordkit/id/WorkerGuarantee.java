@@ -1,6 +1,9 @@
 package io.coordkit.id;
 
-/** A guarantee that a {@link WorkerLeaseSource} may give for its worker numbers. */
+/**
+ * A guarantee that a {@link WorkerLeaseSource} may give for its worker numbers. A worker number is a part of each
+ * snowflake id, and distinguishes the generators that run at the same time.
+ */
 public enum WorkerGuarantee {
     /** The store never records two generators as owners of one worker number at the same time. */
     EXCLUSIVE,

@@ -6,7 +6,7 @@ import java.time.Duration;
  * The ownership of a lock. It has a fencing token, with which a resource, such as a database, can refuse the writes of
  * older holders.
  *
- * <p>A holder can lose its lock. When it learns of the loss depends on the cause:
+ * <p>A holder can lose its lock. The cause decides how soon the holder learns of the loss:
  *
  * <ul>
  *   <li>The lock expires while the JVM is running. The holder learns of it before the store can give the lock to

@@ -1,6 +1,8 @@
 package io.coordkit.lock;
 
-/** The work that a candidate does while it is the leader; see {@link LeaderElection}. */
+/**
+ * The work that a process does while it is the elected leader; see {@link LeaderElection}.
+ */
 @FunctionalInterface
 public interface Leader {
 

@@ -2,7 +2,9 @@ package io.coordkit.lock;
 
 import java.util.List;
 
-/** Some of the held locks of a store; see {@link LockAdmin#page}. Immutable. */
+/**
+ * One page of the list of locks that are held in a store; see {@link LockAdmin#page}. Immutable.
+ */
 public final class LockPage {
     private final List<LockStatus> holders;
     private final String next;

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages to an {@link Outbox}. This is the outbox itself, or the result of {@link Outbox#withHeaders}.
+ * Writes messages to an {@link Outbox}. Every outbox is a writer, and {@link Outbox#withHeaders} also returns one.
  * Thread-safe.
  */
 public interface MessageWriter {

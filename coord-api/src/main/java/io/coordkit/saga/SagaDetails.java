@@ -5,7 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What an operator sees of a saga. It has neither input nor results. Times are by the database's clock. Immutable. */
+/**
+ * The details of one saga, for operators. They do not include the saga's input or the results of its steps. Times come
+ * from the database's clock. Immutable.
+ */
 public interface SagaDetails extends SagaStatus {
 
     /**

@@ -15,7 +15,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a {@link Saga}. Keep it in a constant, by which later steps ask for its result. Immutable.
+ * One step of a {@link Saga}. Keep the step in a constant, because later steps use that constant to ask for the step's
+ * result. Immutable.
  *
  * <ul>
  *   <li>A <b>local</b> step writes to the database of the sagas. Its writes commit together with the saga's progress,

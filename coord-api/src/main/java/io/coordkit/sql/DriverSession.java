@@ -4,7 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Internal: checks that a connection to MySQL or MariaDB keeps its session on the server.
+ * Internal: checks that the JDBC driver for MySQL or MariaDB will not replace a connection's server session with a new
+ * one.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

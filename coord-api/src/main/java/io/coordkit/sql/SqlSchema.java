@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Internal: creates and checks tables by their scripts. A script is a resource in the package of the class
+ * Internal: creates and checks tables, using SQL scripts. A script is a resource in the package of the class
  * {@code owner}, named {@code <table>-postgresql.sql}, {@code <table>-mysql.sql} or {@code <table>-h2.sql}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.

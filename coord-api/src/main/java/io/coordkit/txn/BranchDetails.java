@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One branch as a {@link BranchAdmin} has read it, without its request and its result. Immutable. Applications should
- * not implement this interface.
+ * The details of one branch, as a {@link BranchAdmin} has read them for an operator. A branch is one participant's part
+ * of a transaction. The details do not include the branch's request or its result. Immutable. Applications should not
+ * implement this interface.
  */
 public interface BranchDetails {
     /** The gid, a slash and the branch's number, such as {@code order-17/1}. */

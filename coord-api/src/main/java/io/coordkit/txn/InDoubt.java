@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A branch that is prepared in a database and waits for the outcome of its transaction. The database keeps the branch's
- * locks until then. Immutable.
+ * A branch of a two-phase commit that is prepared and waits for the decision to commit or roll back. A branch is the
+ * part of a transaction in one database. The database keeps the branch's locks until the decision is carried out.
+ * Immutable.
  *
  * @param database the name of the database
  * @param gid the global id of the transaction

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * The data that a coordinator passes to a participant with every call about a branch. Payloads with equal bytes are
- * equal. Immutable.
+ * The data that a coordinator passes to a participant with every call about a branch. A branch is one participant's
+ * part of a transaction. Payloads with equal bytes are equal. Immutable.
  */
 public final class Payload {
     /** The largest payload: 1 MiB. */

@@ -1,11 +1,13 @@
 package io.coordkit.txn;
 
 /**
- * Lets the body of a transaction add branches. Cannot be used after the body has returned.
+ * Lets the body of a Try-Confirm-Cancel transaction add branches. The body is the application's code that {@link Tcc}
+ * runs. A branch is one participant's part of a transaction. This object cannot be used after the body has returned.
  *
  * <p>Thread-safe: calls from several threads run one after the other, and each gets its own result. Branches are
- * numbered in the order of these calls, and participants store their results under these numbers. So if you run a gid
- * again, make the calls in the same order. Otherwise that run cannot get the stored results.
+ * numbered in the order of these calls, and participants store their results under these numbers. So if you run a
+ * transaction again with the same global id (gid), make the calls in the same order. Otherwise that run cannot get the
+ * stored results.
  */
 public interface TccTransaction {
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The operations that coordinators of all kinds of transactions have in common, for example to ask for an outcome.
- * Thread-safe.
+ * The operations that every transaction coordinator offers, whatever kind of transaction it runs. An example is asking
+ * for a transaction's outcome. Thread-safe.
  */
 public interface TxnService extends AutoCloseable {
 

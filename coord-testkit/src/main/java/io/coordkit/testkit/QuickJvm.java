@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command for a JVM that runs for a short time, and should need little processor time for its start. */
+/**
+ * Builds the command line that starts a short-lived JVM. Its options reduce the processor time that the start needs.
+ */
 public final class QuickJvm {
     private static final List<String> OPTIONS = List.of(
             "-XX:TieredStopAtLevel=1", // the second compiler pays only after minutes

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by a test if an expected event has not happened in time, such as the renewal of a lock. For a wrong result,
- * such as a second holder, a test throws another error. Both fail the test, but only this one can be caused by a machine
- * that stood still.
+ * such as a second holder, a test throws another error. Both fail the test, but only this one can be caused by a pause
+ * of the test machine.
  */
 public final class TooLate extends AssertionError {
     private static final long serialVersionUID = 1L;

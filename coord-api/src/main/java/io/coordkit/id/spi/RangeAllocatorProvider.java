@@ -5,7 +5,10 @@ import io.coordkit.id.RangeAllocator;
 import java.util.Optional;
 import java.util.Set;
 
-/** Opens range allocators by URI. {@link java.util.ServiceLoader} finds the providers. */
+/**
+ * Opens range allocators by the URI of their store. A range allocator reserves ranges of ids in a store.
+ * {@link java.util.ServiceLoader} finds the providers.
+ */
 public interface RangeAllocatorProvider {
 
     /** The supported URI schemes, for example {@code jdbc}. */

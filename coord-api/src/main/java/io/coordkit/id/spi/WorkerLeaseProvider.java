@@ -5,7 +5,11 @@ import io.coordkit.id.WorkerLeaseSource;
 import java.util.Optional;
 import java.util.Set;
 
-/** Opens sources of worker numbers by URI. {@link java.util.ServiceLoader} finds the providers. */
+/**
+ * Connects to the store at a URI, so that id generators can lease their worker numbers from it. A worker number is a
+ * part of each snowflake id, and distinguishes the generators that run at the same time.
+ * {@link java.util.ServiceLoader} finds the providers.
+ */
 public interface WorkerLeaseProvider {
 
     /** The supported URI schemes in lower case, for example {@code redis} and {@code rediss}. */

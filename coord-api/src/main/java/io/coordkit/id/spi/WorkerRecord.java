@@ -3,7 +3,8 @@ package io.coordkit.id.spi;
 import java.time.Instant;
 
 /**
- * The record that a store keeps for one worker number. Immutable.
+ * The record that a store keeps for one worker number. A worker number is a part of each snowflake id, and
+ * distinguishes the generators that run at the same time. Immutable.
  *
  * @param owner the id of the generator that has the number, at most 40 characters without blanks; empty if the number
  *     was released

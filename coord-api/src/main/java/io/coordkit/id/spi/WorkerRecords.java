@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the records of worker numbers in one store. To support another store, implement only this interface.
+ * Reads and writes the records of worker numbers in one store. A worker number is a part of each snowflake id, and
+ * distinguishes the generators that run at the same time. To support another store, implement only this interface.
  * {@link io.coordkit.id.WorkerLeases#on} adds the rules for leases, which are the same for all stores.
  *
  * <p>Implementations are thread-safe and may block. They throw {@link io.coordkit.BackendUnreachableException} when the

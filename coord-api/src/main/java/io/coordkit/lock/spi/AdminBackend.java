@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Inspects the mutexes of a store, or one {@linkplain #side side} of its read-write locks, and releases them by force.
- * These calls are rare, so support for them must not make normal locking slower.
+ * Inspects the mutexes of a store and releases them by force. It can do the same for the readers or the writers of
+ * read-write locks; see {@link #side}. These calls are rare, so support for them must not make normal locking slower.
  *
- * <p>Asynchronous and thread-safe, like {@link LockBackend}. If a returned stage completes exceptionally, the outcome
- * is unknown: the call may have taken effect.
+ * <p>Asynchronous and thread-safe, like {@link LockBackend}. If a returned {@code CompletionStage} completes
+ * exceptionally, the outcome is unknown: the call may have taken effect.
  */
 public interface AdminBackend {
 

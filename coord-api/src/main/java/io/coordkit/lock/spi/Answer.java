@@ -2,7 +2,11 @@ package io.coordkit.lock.spi;
 
 import java.time.Duration;
 
-/** The store's answer to a {@link Candidacy#request()}. */
+/**
+ * A lock store's answer to a request for a lock. It is {@link Answer.Granted} if this client now has the lock, and
+ * {@link Answer.Pending} if the client must wait. {@link Candidacy#request()} sends the request; a {@code Candidacy}
+ * represents one lock request in the store.
+ */
 public sealed interface Answer {
 
     /**

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletionStage;
  * same way for all stores: queues of local waiters, deadlines, the detection of losses, the schedule of renewals, and
  * retries.
  *
- * <p>A backend is asynchronous, never blocks the calling thread, and must be thread-safe. Each stage that it returns
- * completes within the backend's own call timeout. If a stage completes exceptionally, the outcome is unknown: the call
- * may have taken effect.
+ * <p>A backend is asynchronous, never blocks the calling thread, and must be thread-safe. Each {@code CompletionStage}
+ * that it returns completes within the backend's own call timeout. If a stage completes exceptionally, the outcome is
+ * unknown: the call may have taken effect.
  */
 public interface LockBackend extends AutoCloseable {
 

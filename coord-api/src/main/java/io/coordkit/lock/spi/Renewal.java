@@ -2,7 +2,10 @@ package io.coordkit.lock.spi;
 
 import java.time.Duration;
 
-/** The store's answer to a renewal. */
+/**
+ * A lock store's answer when a client renews a lock, so that the lock does not expire. It is {@link Renewal.Extended}
+ * if the client still has the lock, and {@link Renewal.Gone} if the lock is lost.
+ */
 public sealed interface Renewal {
 
     /**

@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** One call from a saga to a participant, about the action or the compensation of one step. Immutable. */
+/**
+ * One call from a saga to a participant. The call asks the participant to run the action of one step, or the
+ * compensation that undoes the action. Immutable.
+ */
 public final class SagaCall {
     /** The greatest number of runs in one call of {@link SagaEndpoint#forget}. */
     public static final int MAX_FORGOTTEN = 500;

@@ -8,8 +8,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Connects sagas to a participant, by a local call or by a network client. Thread-safe.
  *
- * <p>Each stage completes within the endpoint's own call timeout. If it fails, the outcome is unknown, and the saga
- * repeats the call. A participant without capacity lets it fail with a {@link io.coordkit.txn.ParticipantBusyException}.
+ * <p>Each returned {@code CompletionStage} completes within the endpoint's own call timeout. If the stage fails, the
+ * outcome is unknown, and the saga repeats the call. If the participant has no capacity for the call, the stage fails
+ * with a {@link io.coordkit.txn.ParticipantBusyException}.
  */
 public interface SagaEndpoint extends AutoCloseable {
 

@@ -4,7 +4,8 @@ import io.coordkit.txn.Payload;
 import java.time.Instant;
 
 /**
- * One call from a coordinator to a participant about one branch. Immutable.
+ * One call from a coordinator to a participant about one branch. A branch is one participant's part of a transaction.
+ * Immutable.
  *
  * @param gid the global id of the transaction: 1 to 64 printable ASCII characters
  * @param branch the branch's id within the transaction: 1 to 32 printable ASCII characters, the same at every repeat

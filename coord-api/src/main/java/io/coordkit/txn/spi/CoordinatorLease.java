@@ -3,10 +3,11 @@ package io.coordkit.txn.spi;
 import java.time.Instant;
 
 /**
- * The lease of a coordinator on its log. While the lease lasts, no other coordinator takes over the transactions of
- * this one. Immutable.
+ * The lease of a coordinator on its transaction log. While the lease lasts, no other coordinator takes over the
+ * transactions of this one. Immutable.
  *
- * @param coordinator the coordinator's id in the log: its name, a slash, and a number that rises with every start
+ * @param coordinator the coordinator's id in the log: its name, a slash, and a number that rises with every start, for
+ *     example {@code shop/1797935929598}
  * @param now the time when the log answered, by the log's clock
  * @param until the end of the lease, by the log's clock
  */

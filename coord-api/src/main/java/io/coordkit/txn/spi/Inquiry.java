@@ -4,11 +4,13 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * A participant's question to the log: must a reserved branch be confirmed or cancelled? Immutable.
+ * A participant's question to the transaction log: must a reserved branch be confirmed or cancelled? A branch is one
+ * participant's part of a transaction. Immutable.
  *
- * <p>Suppose that branch 1 reserves two seats, and the coordinator crashes. The same gid runs again, and commits with a
- * branch 1 at another participant. The two seats must not be confirmed then. So an inquiry should also carry the
- * {@link #participant} and the {@link #payloadHash} of its try; see {@link #about}.
+ * <p>Suppose that branch 1 reserves two seats, and the coordinator crashes. The transaction runs again with the same
+ * global id (gid), and commits. But this time, its branch 1 is at another participant. The two seats must not be
+ * confirmed then. So an inquiry should also carry the {@link #participant} and the {@link #payloadHash} of its try; see
+ * {@link #about}.
  *
  * <p>These two values are not components of the record. An inquiry that you create from the three components lacks
  * them, but is equal to this one.

@@ -2,7 +2,10 @@ package io.coordkit.txn.spi;
 
 import io.coordkit.txn.internal.BranchIdentity;
 
-/** A log's answer to a participant that asks for the outcome of one branch. */
+/**
+ * A transaction log's answer to a participant that asks for the outcome of one branch. A branch is one participant's
+ * part of a transaction.
+ */
 public sealed interface InquiryReply {
 
     /** The transaction may still be committed or aborted. The participant must ask again later. */

@@ -4,7 +4,10 @@ import io.coordkit.config.Settings;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.Tcc;
 
-/** Creates a TCC coordinator from settings. Found through {@link java.util.ServiceLoader}. */
+/**
+ * Creates a coordinator of Try-Confirm-Cancel (TCC) transactions from settings. Found through
+ * {@link java.util.ServiceLoader}.
+ */
 public interface TccProvider {
 
     /**

@@ -5,7 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A participant's answer to {@link BranchEndpoint#tryForResult}. Immutable. */
+/**
+ * A participant's answer to a try, the first phase of a Try-Confirm-Cancel transaction. It says whether the try
+ * succeeded, and can contain the try's result. See {@link BranchEndpoint#tryForResult}. Immutable.
+ */
 public final class TryReply {
     private final BranchReply reply;
     private final @Nullable Payload result;

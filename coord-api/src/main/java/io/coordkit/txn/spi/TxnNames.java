@@ -2,7 +2,10 @@ package io.coordkit.txn.spi;
 
 import java.util.regex.Pattern;
 
-/** Checks gids, branch ids and other names, in the same way for logs, participants and network formats. */
+/**
+ * Checks that global transaction ids (gids), branch ids and other names are valid. Transaction logs, participants and
+ * network formats all use these same checks.
+ */
 public final class TxnNames {
     private static final int MAX_GID = 64;
     private static final int MAX_BRANCH = 32;

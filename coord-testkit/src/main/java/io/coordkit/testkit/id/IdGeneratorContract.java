@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every id generator must pass. The rules are described in {@code docs/contributors/contract.md}. To test a
- * generator, extend this class and implement {@link #open}.
+ * The tests that every id generator must pass. The rules are described in {@code docs/contributors/contract.md}. To
+ * test a generator, extend this class and implement {@link #open}.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every range allocator must pass. The rules are described in {@code docs/contributors/contract.md}. To test
- * an allocator, extend this class and open allocators on the store under test.
+ * The tests that every range allocator must pass. The rules are described in {@code docs/contributors/contract.md}. To
+ * test an allocator, extend this class and open allocators on the store under test.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)

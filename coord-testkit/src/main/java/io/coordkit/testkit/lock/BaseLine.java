@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
- * Checks rule L38: after a test class, the threads, connections and data that it used are gone. A test class registers
- * this extension as follows:
+ * Checks that a test class leaves no threads, connections or data behind. This is rule L38 of the lock contract; see
+ * {@code docs/contributors/contract.md}. A test class registers this extension as follows:
  *
  * <pre>{@code
  * @RegisterExtension

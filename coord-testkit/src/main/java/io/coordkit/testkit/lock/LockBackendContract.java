@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every lock backend must pass. The rules are described in {@code docs/contributors/contract.md}. To test a
- * backend, extend this class and open backends on the store under test. Each superclass tests the rules about one
- * subject. This class tests invalid input.
+ * The tests that every lock backend must pass. The rules are described in {@code docs/contributors/contract.md}. To
+ * test a backend, extend this class and open backends on the store under test. Each superclass tests the rules about
+ * one subject. This class tests invalid input.
  *
  * <p>Where a rule promises a time limit, the test allows at least five times as long.
  */

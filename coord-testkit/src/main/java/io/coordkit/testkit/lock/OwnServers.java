@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A store for one test, on one or more servers that no other test uses. Each action applies to all servers at the same
- * time.
+ * A lock store for one test, on one or more servers that no other test uses. Each action, such as a stop or a start,
+ * applies to all servers at the same time.
  *
  * @param <S> the type of the servers
  */

@@ -2,7 +2,9 @@ package io.coordkit.testkit.lock;
 
 import io.coordkit.lock.spi.LockBackend;
 
-/** A store that only one test uses. The test may stop, restart and suspend it. */
+/**
+ * A lock store that only one test uses. The test may stop, restart and suspend it.
+ */
 public interface OwnStore extends AutoCloseable {
 
     /** Opens a new backend on this store, as another process would. */

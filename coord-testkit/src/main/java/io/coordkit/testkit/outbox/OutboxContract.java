@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that an {@link Outbox} and its inboxes must pass. The rules are described in
+ * The tests that an {@link Outbox} and its inboxes must pass. The rules are described in
  * {@code docs/contributors/contract.md}.
  */
 @Tag("contract")

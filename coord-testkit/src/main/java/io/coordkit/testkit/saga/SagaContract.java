@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that an implementation of {@link Sagas} must pass. The rules are described in
+ * The tests that an implementation of {@link Sagas} must pass. The rules are described in
  * {@code docs/contributors/contract.md}.
  */
 @Tag("contract")

@@ -10,8 +10,11 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database of one test of {@link SurroundingsContract}, in one of its set-ups. It has an account that is no
- * superuser, and a new schema that belongs to this account. Both are created when they are first needed. Thread-safe.
+ * The database that {@link SurroundingsContract} gives to one test, in one of three difficult set-ups. A set-up is a
+ * configuration of the connection pool and the database. An example is a connection pool with auto-commit off.
+ *
+ * <p>The database has an account that is not a superuser, and a new schema that belongs to this account. Both are
+ * created when they are first needed. Thread-safe.
  */
 public final class Surroundings implements AutoCloseable {
     private final SqlServer server;

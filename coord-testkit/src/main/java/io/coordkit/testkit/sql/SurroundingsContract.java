@@ -21,12 +21,13 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Tests a backend on a SQL database in three set-ups that are awkward, but common in applications. In each of them, it
- * runs those rules of the backend's own contract that are marked with {@link InSurroundings}. The set-ups are described
- * in {@code docs/contributors/contract/surroundings.md}.
+ * Tests a backend on a SQL database in three set-ups that are awkward, but common in applications. A set-up is a
+ * configuration of the connection pool and the database. An example is a connection pool with auto-commit off. In each
+ * set-up, this class runs the backend's contract tests that are marked with {@link InSurroundings}. The set-ups are
+ * described in {@code docs/contributors/contract/surroundings.md}.
  *
  * <p>Needs {@code com.zaxxer:HikariCP}, {@code org.apache.tomcat:tomcat-jdbc} and the JDBC driver on the class path. On
- * PostgreSQL, rule S2 is skipped if the program {@code pgbouncer} is not installed.
+ * PostgreSQL, the set-up with PgBouncer (rule S2) is skipped if the program {@code pgbouncer} is not installed.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)

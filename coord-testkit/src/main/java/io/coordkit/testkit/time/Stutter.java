@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures the longest time for which the machine did not let this process run. To do so, a thread wakes up every
- * millisecond. Some promises hold only "while the JVM is scheduled". Tests cannot check such a promise more exactly
- * than this time. Thread-safe.
+ * millisecond. Some promises about timing hold only while the operating system lets the JVM run. A test of such a
+ * promise must allow a tolerance of the measured time. Thread-safe.
  */
 public final class Stutter implements AutoCloseable {
     private static final Duration STEP = Duration.ofMillis(1);

@@ -33,8 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that a TCC coordinator must pass if it supports {@link TccTransaction#call}. The rules are described in
- * {@code docs/contributors/contract.md}. To test a coordinator, extend this class, and also {@link CoordinatorContract}.
+ * The tests that a TCC coordinator must pass if it supports {@link TccTransaction#call}. The rules are described in
+ * {@code docs/contributors/contract.md}. To test a coordinator, extend this class, and also
+ * {@link CoordinatorContract}.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)

@@ -25,9 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every transaction coordinator must pass. The rules are described in {@code docs/contributors/contract.md}.
- * To test a coordinator, extend this class. Each superclass tests the rules about one subject. This class tests
- * inquiries by participants and actions by operators. Transaction logs and participants have contracts of their own.
+ * The tests that every transaction coordinator must pass. The rules are described in
+ * {@code docs/contributors/contract.md}. To test a coordinator, extend this class. Each superclass tests the rules
+ * about one subject. This class tests inquiries by participants and actions by operators. Transaction logs and
+ * participants have contracts of their own.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides whether a crash test may pass although its crash never happened. Such a test first runs without a crash, and
- * records the points that it passes. It then runs again, and should crash at one of them. But some points depend on
- * timing, such as the renewal of a lease, so the second run may never reach its point.
+ * records the points in its work at which it could crash. It then runs again, and should crash at one of them. But some
+ * points depend on timing, such as the renewal of a lease, so the second run may never reach its point.
  */
 public final class MissedPoint {
     private static final int REPLAYS = 5;

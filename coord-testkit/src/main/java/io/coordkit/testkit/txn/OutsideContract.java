@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that a participant must pass if it calls an outside service, in addition to {@link ParticipantContract}. Each
- * rule runs with both kinds of {@link PaymentService}. The rules are described in
+ * The tests that a participant must pass if it calls an outside service, in addition to {@link ParticipantContract}.
+ * Each rule runs with both kinds of {@link PaymentService}. The rules are described in
  * {@code docs/contributors/contract.md}.
  */
 @Tag("contract")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every TCC participant must pass. The rules are described in {@code docs/contributors/contract.md}.
+ * The tests that every TCC participant must pass. The rules are described in {@code docs/contributors/contract.md}.
  *
  * <p>To test a participant, extend this class and write business code for the operations try, confirm and cancel. Each
  * operation leaves one durable effect, for example a row, which {@link #effects} counts. The business code must do the

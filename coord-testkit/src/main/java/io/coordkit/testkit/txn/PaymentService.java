@@ -13,9 +13,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A payment service for tests, which can lose and delay requests and answers. It gives one of the two guarantees of
- * {@code docs/guides/outside-calls.md}, and no more. With a new or forgotten key, it authorises or captures again. It fails if
- * a key comes again with other data. Thread-safe.
+ * A payment service for tests, which can lose and delay requests and answers. It gives only one of the two guarantees
+ * about idempotency keys that {@code docs/guides/outside-calls.md} describes. If a key is new or the service has
+ * forgotten it, the service authorises or captures the payment again. It fails if a key comes again with other data.
+ * Thread-safe.
  */
 public final class PaymentService {
     private static final String DECLINED = "";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every guarded participant of sagas must pass. The rules are described in
+ * The tests that every guarded participant of sagas must pass. The rules are described in
  * {@code docs/contributors/contract.md}. To test a participant, extend this class. The contract brings the business
  * logic, which writes one row for each effect.
  */

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that every transaction log must pass. The rules are described in {@code docs/contributors/contract.md}. To test
- * a log, extend this class and open logs on the store under test. At the beginning of a test, the store must have no
- * unfinished transactions. During the test, nothing else may use the store.
+ * The tests that every transaction log must pass. The rules are described in {@code docs/contributors/contract.md}. To
+ * test a log, extend this class and open logs on the store under test. At the beginning of a test, the store must have
+ * no unfinished transactions. During the test, nothing else may use the store.
  *
  * <p>Each superclass tests the rules about one subject. This class tests lists, facts and deletion. Facts are
  * additional data about a decision, for example the cause of an abort.

@@ -5,7 +5,9 @@ import io.coordkit.id.IdGenerator;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Tells Hibernate where the generators for {@link GeneratedId} are. */
+/**
+ * Creates the Hibernate settings that give {@link GeneratedId} access to the id generators of the application.
+ */
 public final class HibernateIds {
     private HibernateIds() {}
 

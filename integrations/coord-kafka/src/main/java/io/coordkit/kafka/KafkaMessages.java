@@ -11,7 +11,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 
 /**
- * Delivers the messages of an outbox to Kafka, and finds their ids for a consumer's inbox.
+ * Delivers the messages of an outbox to Kafka, and reads the message id from a Kafka record. A consumer passes this id
+ * to its inbox, which recognises duplicates.
  *
  * <p>A record has the key, the bytes and the headers of its message, unless a {@link MessageToRecord} chooses others.
  * The header {@code coordkit-message-id} has the id, and {@code traceparent} the trace, if there is one. The outbox

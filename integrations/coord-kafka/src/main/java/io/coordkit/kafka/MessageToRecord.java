@@ -4,7 +4,8 @@ import io.coordkit.outbox.Message;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Chooses the topic, partition, key, value and headers of a message's record. A record without a value is a tombstone.
+ * Converts a message of an outbox to a Kafka record. It chooses the record's topic, partition, key, value and headers.
+ * A record without a value is a tombstone, Kafka's marker for a deleted key.
  *
  * <p><b>Order.</b> The key of the <i>message</i> decides in which order records are written. Consumers see that order
  * only within one partition. So records keep their order if they have the same message key, topic and record key.

@@ -36,8 +36,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Creates the beans for which there are properties: a {@link LockClient}, an {@link io.coordkit.id.IdGenerator} for
- * each tag, a {@link Tcc} and a {@link TwoPhase}. Each of them sends its events to all {@link CoordObserver} beans.
+ * Creates Coordkit's beans from the application's properties. Each of these beans is created if it is configured: a
+ * {@link LockClient}, an {@link io.coordkit.id.IdGenerator} for each tag, a {@link Tcc} and a {@link TwoPhase}. Each of
+ * them sends its events to all {@link CoordObserver} beans.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(CoordkitProperties.class)

@@ -20,8 +20,9 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * Shows locks, ids, and unfinished transactions, sagas and messages. It also releases locks and retries transactions,
- * but only if the application sets {@code management.endpoint.coordkit.access} to {@code unrestricted}.
+ * The Spring Boot Actuator endpoint {@code coordkit}. It shows locks, ids, and unfinished transactions, sagas and
+ * messages. It also releases locks and retries transactions, but only if the application sets
+ * {@code management.endpoint.coordkit.access} to {@code unrestricted}.
  */
 @Endpoint(id = "coordkit", defaultAccess = Access.READ_ONLY)
 public final class CoordkitEndpoint {

@@ -10,7 +10,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** Serves the participants and answers inquiries over HTTP, if {@code coordkit.http.secret} is set. */
+/**
+ * Lets other services call this application's transaction participants over HTTP, and ask for the outcomes of
+ * transactions. It is active only if {@code coordkit.http.secret} is set.
+ */
 @AutoConfiguration
 @ConditionalOnCoordkit
 public class HttpRouteAutoConfiguration {

@@ -8,7 +8,10 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
 
-/** Opens locks for URIs that begin with {@code etcd} or {@code etcds}. {@link EtcdLocks} describes the settings. */
+/**
+ * Connects lock clients to etcd. This provider handles URIs that begin with {@code etcd} or {@code etcds}.
+ * {@link EtcdLocks} describes the settings.
+ */
 public final class EtcdLockProvider implements LockBackendProvider {
 
     /** Called by {@link java.util.ServiceLoader}. */

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens locks for URIs that begin with {@code redis} or {@code rediss}. {@link RedisLocks} describes the URIs and the
- * settings.
+ * Connects lock clients to Redis. This provider handles URIs that begin with {@code redis} or {@code rediss}.
+ * {@link RedisLocks} describes the URIs and the settings.
  */
 public final class RedisLockProvider implements LockBackendProvider {
 

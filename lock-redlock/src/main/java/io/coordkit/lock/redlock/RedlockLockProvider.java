@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Opens locks for URIs that begin with {@code redlock} or {@code redlocks}. {@link RedlockLocks} describes the URIs and
- * the settings.
+ * Connects lock clients to several independent Redis servers (Redlock). This provider handles URIs that begin with
+ * {@code redlock} or {@code redlocks}. {@link RedlockLocks} describes the URIs and the settings.
  */
 public final class RedlockLockProvider implements LockBackendProvider {
 

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
 
-/** Opens locks for URIs that begin with {@code jdbc}. {@link SqlLocks} describes the settings. */
+/**
+ * Connects lock clients to a SQL database. This provider handles URIs that begin with {@code jdbc}. {@link SqlLocks}
+ * describes the settings.
+ */
 public final class SqlLockProvider implements LockBackendProvider {
 
     /** Called by {@link java.util.ServiceLoader}. */

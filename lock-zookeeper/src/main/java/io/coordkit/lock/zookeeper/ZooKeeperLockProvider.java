@@ -13,8 +13,9 @@ import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Opens locks for URIs that begin with {@code zk} or {@code zks}. {@link ZooKeeperLocks} describes the settings. The
- * session timeout is the value of {@code ttl}, a setting of all lock clients.
+ * Connects lock clients to ZooKeeper. This provider handles URIs that begin with {@code zk} or {@code zks}.
+ * {@link ZooKeeperLocks} describes the settings. The session timeout is the value of {@code ttl}, a setting of all lock
+ * clients.
  */
 public final class ZooKeeperLockProvider implements LockBackendProvider {
 

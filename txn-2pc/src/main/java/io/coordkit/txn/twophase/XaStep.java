@@ -9,8 +9,9 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the business code of an {@link XaParticipant} its database transaction, its locks and the coordinator's call.
- * Use it only on the work's thread, and not after the work has returned.
+ * The context in which the business code of an {@link XaParticipant} runs. It gives access to the database transaction,
+ * the locks and the coordinator's call. Use it only on the thread that runs the business code, and not after that code
+ * has returned.
  */
 public final class XaStep {
     private final BranchCall call;

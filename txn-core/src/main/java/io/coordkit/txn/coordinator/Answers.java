@@ -5,7 +5,10 @@ import io.coordkit.txn.spi.BranchReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Internal: the released name of {@code AnswerText}, which does the work and describes it.
+ * Internal: describes the answers of participants in words, for messages.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code AnswerText}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

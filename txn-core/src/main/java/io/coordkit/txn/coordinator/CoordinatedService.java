@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The common part of the services for all kinds of transactions. Thread-safe. */
+/**
+ * The base class of Coordkit's transaction coordinators. It implements the operations of {@link TxnService}, which are
+ * the same for all kinds of transactions. Thread-safe.
+ */
 public abstract class CoordinatedService implements TxnService {
     private final CoordinatorEngine coordinator;
 

@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Internal: the released name of {@code CoordinatorEngine}, which does the work and describes it.
+ * Internal: runs distributed transactions. It asks the participants for their votes, decides to commit or abort, and
+ * carries out the decision.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code CoordinatorEngine}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

@@ -6,7 +6,10 @@ import io.coordkit.observe.CoordObserver;
 import java.util.Deque;
 
 /**
- * Internal: the released name of {@code BuilderSettings}, which does the work and describes it.
+ * Internal: reads the settings that all kinds of transaction coordinators have.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code BuilderSettings}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Internal: the released name of {@code NonBlockingInquiries}, which does the work and describes it.
+ * Internal: asks a transaction log for the outcomes of transactions, without blocking the caller.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code NonBlockingInquiries}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

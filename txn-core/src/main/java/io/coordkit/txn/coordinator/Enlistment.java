@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Internal: the released name of {@code EnlistedBranches}, which does the work and describes it.
+ * Internal: collects the branches of a transaction while its body runs. A branch is one participant's part of the
+ * transaction.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code EnlistedBranches}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

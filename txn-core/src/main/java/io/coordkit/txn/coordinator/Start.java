@@ -4,7 +4,10 @@ import io.coordkit.txn.coordinator.internal.TxnStart;
 import java.time.Instant;
 
 /**
- * Internal: the released name of {@code TxnStart}, which does the work and describes it.
+ * Internal: the time at which a transaction began, and its deadline.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code TxnStart}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Internal: the released name of {@code TxnTerms}, which does the work and describes it.
+ * Internal: the caller's options for one transaction, such as its timeout.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code TxnTerms}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

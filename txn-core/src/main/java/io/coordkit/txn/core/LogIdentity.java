@@ -4,7 +4,10 @@ import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.TxnLog;
 
 /**
- * Internal: the released name of {@code StoredLogId}, which does the work and describes it.
+ * Internal: gives each transaction log a random id, which distinguishes logs that have the same name.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code StoredLogId}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

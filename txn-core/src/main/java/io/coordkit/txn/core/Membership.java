@@ -8,7 +8,11 @@ import java.time.Instant;
 import java.util.concurrent.Executor;
 
 /**
- * Internal: the released name of {@code LogMembership}, which does the work and describes it.
+ * Internal: a coordinator's lease on its transaction log. While the lease lasts, other coordinators do not take over
+ * this coordinator's transactions.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code LogMembership}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

@@ -4,7 +4,10 @@ import io.coordkit.txn.core.internal.JdbiParseCache;
 import org.jdbi.v3.core.config.Configurable;
 
 /**
- * Internal: the released name of {@code JdbiParseCache}, which does the work and describes it.
+ * Internal: a shared cache of the SQL statements that the library Jdbi has parsed.
+ *
+ * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
+ * are in {@code JdbiParseCache}.
  *
  * @deprecated This class is public by accident. It keeps working, but applications should not use it.
  */

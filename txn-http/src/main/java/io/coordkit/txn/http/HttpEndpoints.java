@@ -17,9 +17,10 @@ import java.time.Duration;
  * Opens endpoints that call participants, deliver messages or ask a transaction log over HTTP. A URL has the form
  * {@code http://host:port/path} or {@code https://host:port/path}. The port and the path are optional.
  *
- * <p><b>Promised:</b> an answer counts only if it has Coordkit's own header, and repeats the ids and the
- * operation of the request. If the connection is cut, the time is over, or a proxy answers by itself, the stage fails, and the request
- * is repeated later. Redirects are not followed. An answer may have at most 1 MiB.
+ * <p><b>Promised:</b> an answer counts only if it has Coordkit's own header, and repeats the ids and the operation of
+ * the request. If the connection is cut, the call times out, or a proxy answers by itself, the returned
+ * {@code CompletionStage} fails, and the request is repeated later. Redirects are not followed. An answer may have at
+ * most 1 MiB.
  *
  * <p>Unless an endpoint is given a timeout, a call may take as long as its coordinator, saga or outbox waits, and at
  * least 5 s.

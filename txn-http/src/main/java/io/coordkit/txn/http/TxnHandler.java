@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves participants and the destinations of messages, and answers inquiries, over HTTP, without a framework. {@link TxnServer} runs it on the JDK's
- * server, and {@link TxnServlet} in a servlet container. It needs one URL, and ignores the path.
+ * Handles Coordkit's HTTP requests, without a web framework. A request calls a participant, delivers a message to its
+ * destination, or asks for the outcome of a transaction. {@link TxnServer} runs the handler on the JDK's server, and
+ * {@link TxnServlet} in a servlet container. It needs one URL, and ignores the path.
  *
  * <p><b>Promised:</b> the secret is checked before the body is read. A body of more than 1 MiB is refused as soon as
  * its length is known. The cause of a participant's failure is logged here, and not sent to the coordinator.

@@ -4,8 +4,8 @@ import io.coordkit.saga.spi.SagaCall;
 import java.sql.Connection;
 
 /**
- * Gives an action or a compensation of a {@link GuardedSagaParticipant} its connection and the saga's call. Use it only
- * until that method returns. Not thread-safe.
+ * The context in which an action or a compensation of a {@link GuardedSagaParticipant} runs. It gives access to the
+ * database connection and the saga's call. Use it only until the action or compensation returns. Not thread-safe.
  */
 public final class ParticipantContext {
     private final SagaCall call;

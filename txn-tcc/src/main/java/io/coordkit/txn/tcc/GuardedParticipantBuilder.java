@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds a participant with a guard. Before {@link #open}, call {@link #asks} for each transaction log whose
- * transactions the participant takes part in, or call {@link #asksNobody}. Not thread-safe.
+ * Builds a {@link GuardedParticipant}, which recognises repeated and late calls. Before {@link #open}, call
+ * {@link #asks} for each transaction log whose transactions the participant takes part in, or call {@link #asksNobody}.
+ * Not thread-safe.
  *
  * <p>By default, the participant has the name of its type, or else {@code participant}. It has 8 threads, and takes
  * no locks. It asks the log about reservations that are still open after 10 s, and recognises repeated calls for 8 days.

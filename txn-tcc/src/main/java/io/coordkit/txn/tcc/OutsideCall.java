@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.UUID;
 
-/** One call to an outside service. All its values are the same at each repeat, in every process. Immutable. */
+/**
+ * One call from a participant to an outside service, such as a payment provider. All its values are the same at each
+ * repeat, in every process. Immutable.
+ */
 public final class OutsideCall {
     private final String scope;
     private final BranchCall call;

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three calls to an outside service, such as authorise, capture and void of a payment. See
- * {@link #withGuarantee} and {@code docs/guides/outside-calls.md}.
+ * The try, confirm and cancel of a participant that calls an outside service. For a payment provider, these three calls
+ * authorise, capture and void a payment. See {@link #withGuarantee} and {@code docs/guides/outside-calls.md}.
  *
  * <p>Each method runs outside any database transaction. It may run several times for one branch, also at the same time
  * and in several processes. So send {@link OutsideCall#key} as the idempotency key, and send the same data each time.

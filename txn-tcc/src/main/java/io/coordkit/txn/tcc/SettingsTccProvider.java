@@ -17,7 +17,10 @@ import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
-/** Creates a coordinator and its log from settings. */
+/**
+ * Creates a coordinator of Try-Confirm-Cancel (TCC) transactions and its transaction log from the application's
+ * settings.
+ */
 public final class SettingsTccProvider implements TccProvider, ParticipantProvider, PartProvider<Tcc> {
     /** Called by {@link ServiceLoader}. */
     public SettingsTccProvider() {}

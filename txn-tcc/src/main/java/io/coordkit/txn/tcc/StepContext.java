@@ -9,8 +9,9 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a try, confirm or cancel its local transaction, its locks and the coordinator's call. Use it only on the step's
- * thread, and not after the step has returned.
+ * The context of one step of a participant: a try, a confirm or a cancel. It gives the step's code access to the local
+ * database transaction, the locks and the coordinator's call. Use it only on the step's thread, and not after the step
+ * has returned.
  */
 public final class StepContext {
     private final BranchCall call;

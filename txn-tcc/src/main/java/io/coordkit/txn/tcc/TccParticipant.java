@@ -6,7 +6,8 @@ import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
 
 /**
- * The business logic of a participant without a type. The rules of {@link TccSteps} apply.
+ * The business logic of a Try-Confirm-Cancel participant that is not described by a {@code ParticipantType}. The rules
+ * of {@link TccSteps} apply.
  *
  * @param <P> the type of the payload
  * @deprecated Use {@link TccSteps}, whose requests and results the compiler checks.

@@ -6,13 +6,15 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The business logic of a participant. Each method runs in a local transaction, which also writes the row of the branch in
- * the guard table. So the method takes effect once or not at all, however often the call is delivered. If the method
- * throws an exception, the local transaction is rolled back.
+ * The business logic of a participant in Try-Confirm-Cancel transactions. Each method runs in a local database
+ * transaction. That transaction also records the call in the guard table, by which Coordkit recognises repeated calls.
+ * So the method takes effect once or not at all, however often the call is delivered. If the method throws an
+ * exception, the local transaction is rolled back.
  *
- * <p>Write only through the step's handle or connection, and not after the method has returned. Both refuse to commit or
- * roll back. After a deadlock or a lock timeout, the whole method runs again in a new transaction, even if it has caught
- * the exception itself. So it must have no effects outside the database transaction. Implementations must be thread-safe.
+ * <p>Write only through the step's Jdbi handle or JDBC connection, and not after the method has returned. Both refuse
+ * to commit or roll back. After a deadlock or a lock timeout, the whole method runs again in a new transaction, even if
+ * it has caught the exception itself. So it must have no effects outside the database transaction. Implementations must
+ * be thread-safe.
  *
  * <p>With the starter for Spring Boot, writes through Spring join the transaction too; see
  * {@code docs/guides/spring-participants.md}.

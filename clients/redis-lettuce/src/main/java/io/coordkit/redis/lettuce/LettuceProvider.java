@@ -6,7 +6,10 @@ import io.coordkit.redis.internal.RedisClientProvider;
 import io.coordkit.redis.internal.RedisConnection;
 import java.util.Optional;
 
-/** Opens connections through Lettuce for URIs. This class can be loaded without Lettuce. */
+/**
+ * Connects to Redis at a given URI, through the client library Lettuce. This class can be loaded even if Lettuce is not
+ * on the class path.
+ */
 public final class LettuceProvider implements RedisClientProvider {
 
     /** Called by {@link java.util.ServiceLoader}. */

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Coordkit lock as the lock under test. It is opened by the URI of its store. Settings may follow the URI after
- * spaces, for example {@code redlock://127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 max-ttl=PT2S}.
+ * Lets the fault tests run on a Coordkit lock. The lock is opened by the URI of its store. Settings may follow the URI
+ * after spaces, for example {@code redlock://127.0.0.1:1,127.0.0.1:2,127.0.0.1:3 max-ttl=PT2S}.
  */
 public final class CoordkitSubject implements Subject {
 

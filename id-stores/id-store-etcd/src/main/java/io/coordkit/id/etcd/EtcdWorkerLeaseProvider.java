@@ -8,10 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens stores of worker numbers for URIs that begin with {@code etcd://} or {@code etcds://}. The settings
- * {@code worker-ca}, {@code worker-keystore}, {@code worker-keystore-password}, {@code worker-user},
- * {@code worker-password}, {@code worker-password-file} and {@code worker-key-prefix} mean the same as those without
- * {@code worker-} for locks on etcd.
+ * Lets id generators lease their worker numbers from etcd. A worker number is a part of each snowflake id, and
+ * distinguishes the generators that run at the same time. This provider handles URIs that begin with {@code etcd://} or
+ * {@code etcds://}.
+ *
+ * <p>It reads the settings {@code worker-ca}, {@code worker-keystore}, {@code worker-keystore-password},
+ * {@code worker-user}, {@code worker-password}, {@code worker-password-file} and {@code worker-key-prefix}. Locks on
+ * etcd have the same settings, but their names lack the prefix {@code worker-}. For example, {@code worker-user} means
+ * here what {@code user} means for locks.
  */
 public final class EtcdWorkerLeaseProvider implements WorkerLeaseProvider {
 

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Opens range allocators for the URIs of a Redis server, of sentinels or of a cluster. The setting {@code floor}
- * (required) is the URI of the durable store that reserves the ids, for example {@code jdbc:mysql://localhost/ids}.
- * Settings for that store have the prefix {@code floor.}. For {@code step} and {@code reserve} see
- * {@link RedisRangeOptions}.
+ * Opens allocators that take ranges of ids from Redis. This provider handles the URIs of a Redis server, of sentinels
+ * and of a cluster. The setting {@code floor} (required) is the URI of the durable store that reserves the ids, for
+ * example {@code jdbc:mysql://localhost/ids}. Settings for that store have the prefix {@code floor.}. For {@code step}
+ * and {@code reserve} see {@link RedisRangeOptions}.
  *
  * <p>The settings for the connection are those of Redis locks: {@code user}, {@code password}, {@code password-file},
  * {@code sentinel-user}, {@code sentinel-password}, {@code sentinel-password-file}, {@code ca}, {@code keystore},

@@ -11,10 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens stores of worker numbers for the URIs of a Redis server, of sentinels or of a cluster. The settings for the
- * connection are those of Redis locks, with {@code worker-} before each key: {@code user}, {@code password},
- * {@code password-file}, {@code sentinel-user}, {@code sentinel-password}, {@code sentinel-password-file}, {@code ca},
- * {@code keystore}, {@code keystore-password} and {@code client}.
+ * Lets id generators lease their worker numbers from Redis. A worker number is a part of each snowflake id, and
+ * distinguishes the generators that run at the same time. This provider handles the URIs of a Redis server, of
+ * sentinels and of a cluster.
+ *
+ * <p>The connection has the same settings as for Redis locks. Add the prefix {@code worker-} to each name, as in
+ * {@code worker-user}. The names are {@code user}, {@code password}, {@code password-file}, {@code sentinel-user},
+ * {@code sentinel-password}, {@code sentinel-password-file}, {@code ca}, {@code keystore}, {@code keystore-password}
+ * and {@code client}.
  *
  * <p>The setting {@code worker-key-prefix} adds a prefix to all Redis keys: with {@code shop}, they begin with
  * {@code shop:}.

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
- * Opens range allocators for {@code jdbc:} URLs. {@link SqlRangeAllocator} lists the settings.
+ * Opens allocators that reserve ranges of ids in a SQL database. This provider handles {@code jdbc:} URLs.
+ * {@link SqlRangeAllocator} lists the settings.
  *
  * <p>The setting {@code store} can also contain several URLs, separated by white space. They form a
  * {@link SqlRangeGroup}, and the databases are numbered from 1 in this order. The setting {@code databases} is then

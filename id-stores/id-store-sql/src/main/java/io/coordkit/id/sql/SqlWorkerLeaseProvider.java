@@ -10,9 +10,12 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /**
- * Opens stores of worker numbers for {@code jdbc:} URLs. The settings {@code worker-user} and {@code worker-password}
- * are the user and the password for the database. Instead of the password, {@code worker-password-file} can name a
- * file that contains it. {@code worker-schema} is the schema of the table.
+ * Lets id generators lease their worker numbers from a SQL database. A worker number is a part of each snowflake id,
+ * and distinguishes the generators that run at the same time. This provider handles {@code jdbc:} URLs.
+ *
+ * <p>The settings {@code worker-user} and {@code worker-password} are the user and the password for the database.
+ * Instead of the password, {@code worker-password-file} can name a file that contains it. {@code worker-schema} is the
+ * schema of the table.
  */
 public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
 

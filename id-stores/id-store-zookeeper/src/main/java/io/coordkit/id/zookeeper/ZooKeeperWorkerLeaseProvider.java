@@ -9,10 +9,14 @@ import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Opens stores of worker numbers for URIs that begin with {@code zk://}, {@code zks://} or {@code zookeeper://}. The
- * settings {@code worker-user}, {@code worker-password}, {@code worker-password-file}, {@code worker-ca},
- * {@code worker-keystore}, {@code worker-keystore-password} and {@code worker-key-prefix} have the same meaning as the
- * settings of locks on ZooKeeper without {@code worker-}.
+ * Lets id generators lease their worker numbers from ZooKeeper. A worker number is a part of each snowflake id, and
+ * distinguishes the generators that run at the same time. This provider handles URIs that begin with {@code zk://},
+ * {@code zks://} or {@code zookeeper://}.
+ *
+ * <p>It reads the settings {@code worker-user}, {@code worker-password}, {@code worker-password-file},
+ * {@code worker-ca}, {@code worker-keystore}, {@code worker-keystore-password} and {@code worker-key-prefix}. Locks on
+ * ZooKeeper have the same settings, but their names lack the prefix {@code worker-}. For example, {@code worker-user}
+ * means here what {@code user} means for locks.
  */
 public final class ZooKeeperWorkerLeaseProvider implements WorkerLeaseProvider {
 

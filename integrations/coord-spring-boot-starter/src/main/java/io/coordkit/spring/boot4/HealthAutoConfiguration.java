@@ -11,7 +11,9 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Shows the lock store in the health of the application. */
+/**
+ * Adds a Spring Boot health indicator that reports whether the lock store is up.
+ */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
 @ConditionalOnEnabledHealthIndicator("coordkit")
