@@ -2,7 +2,9 @@ package io.coordkit.internal.sql;
 
 import io.coordkit.internal.logging.SecretMasking;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a failure of a database means. Each {@link Dialect} knows its own codes, and this class the standard ones. */
@@ -77,6 +79,15 @@ public enum SqlFailureKind {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the name of the server's setting, if that time limit has caused the failure or one of its causes. */
+    public static Optional<String> exceededLimit(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(SQLException.class::isInstance)
+                .flatMap(
+                        cause -> Dialect.all().flatMap(dialect -> dialect.exceededLimit((SQLException) cause).stream()))
+                .findFirst();
     }
 
     /** Returns the database's own message, without passwords and without the text that libraries add. */

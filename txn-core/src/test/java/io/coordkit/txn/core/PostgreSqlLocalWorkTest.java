@@ -3,6 +3,7 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.txn.TxnState;
@@ -13,8 +14,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
@@ -138,6 +142,34 @@ class PostgreSqlLocalWorkTest extends LocalWorkContract {
             execute(connection, "INSERT INTO node VALUES (2, 2, NULL)");
         });
         assertThat(log.find(gid).orElseThrow().state()).isEqualTo(TxnState.COMMITTING);
+    }
+
+    /** Before PostgreSQL 17, there is only the limit for idle transactions. */
+    @Test
+    void workThatPassesATimeLimitOfTheServer_runsOnce_andItsFailureNamesTheLimit() {
+        String limit = firstOf("SELECT name FROM pg_settings WHERE name = 'transaction_timeout'")
+                .orElse("idle_in_transaction_session_timeout");
+        String session = "SELECT pid FROM pg_stat_activity WHERE application_name = '" + gid + "'";
+        AtomicInteger runs = new AtomicInteger();
+
+        assertThatThrownBy(() -> log.decide(commit(gid), connection -> {
+                    runs.incrementAndGet();
+                    ordering(gid).run(connection);
+                    execute(connection, "SET LOCAL application_name = '" + gid + "'; SET LOCAL " + limit + " = '1s'");
+                    Patiently.await(
+                            "the server ends the session",
+                            Duration.ofMinutes(1),
+                            () -> firstOf(session).isEmpty());
+                }))
+                .isInstanceOf(WorkFailedException.class)
+                .hasStackTraceContaining("its " + limit + " had passed");
+        assertThat(runs).hasValue(1);
+        assertThat(orders(gid)).isZero();
+    }
+
+    private Optional<String> firstOf(String query) {
+        return Jdbi.create(dataSource)
+                .withHandle(handle -> handle.select(query).mapTo(String.class).findFirst());
     }
 
     /** A client whose machine has died sends nothing more, and would keep its locks for hours. */

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.TransactionRules.Effect;
 import io.coordkit.sql.SqlErrors;
@@ -9,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,13 +183,21 @@ public final class CommitBlocker {
         }
         failure = e;
         if (end == null && SqlErrors.isRollback(e, session)) {
-            end = new SQLTransactionRollbackException(
-                    "Transaction '" + gid + "' was rolled back by its database in the middle of its work: "
-                            + e.getMessage(),
-                    ROLLED_BACK,
-                    e);
+            end = rolledBack(e);
         }
         return e;
+    }
+
+    /** Work that has passed a time limit of the server would pass it again. So it is not reported as repeatable. */
+    private SQLTransactionRollbackException rolledBack(SQLException cause) {
+        Optional<String> limit = SqlFailureKind.exceededLimit(cause);
+        return new SQLTransactionRollbackException(
+                "Transaction '" + gid + "' was rolled back by its database in the middle of its work"
+                        + limit.map(name -> ", because its " + name + " had passed")
+                                .orElse("") + ": "
+                        + cause.getMessage(),
+                limit.isPresent() ? cause.getSQLState() : ROLLED_BACK,
+                cause);
     }
 
     private SQLTransactionRollbackException aborted(SQLException refusal) {

@@ -1,7 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.logging.SecretMasking;
-import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;
@@ -35,10 +34,7 @@ public final class XaErrors {
 
     /** The end of an abort's reason, if a time limit of the server has ended the branch. Otherwise empty. */
     public static String exceededLimit(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .flatMap(cause -> SqlFailureKind.cause(cause).stream())
-                .flatMap(cause -> Dialect.all().flatMap(dialect -> dialect.exceededLimit(cause).stream()))
-                .findFirst()
+        return SqlFailureKind.exceededLimit(failure)
                 .map(limit -> ", because its " + limit + " had passed")
                 .orElse("");
     }
