@@ -63,6 +63,10 @@ public final class Purge {
      * @return whether the purge needs that next run
      */
     public boolean runIn(BackgroundLoop loop) {
+        long start = nanoTime.getAsLong();
+        if (isFailing && start - restUntil < 0) {
+            return false;
+        }
         try {
             Run run = run(PAUSE_IN_BACKLOG, () -> loop.isStopped() ? 0 : batch.getAsInt());
             isFailing = false;
@@ -73,7 +77,11 @@ public final class Purge {
         } catch (RuntimeException | Error e) { // the loop's other tasks must still run
             if (!isFailing && !loop.isStopped()) {
                 log.warn("{} could not be deleted: {}. Coordkit keeps trying", rows, LogText.brief(e));
+                log.debug("{}: the failure of the purge", rows, e);
             }
+            // A database that hangs must leave the loop's time to the purges of other databases.
+            long now = nanoTime.getAsLong();
+            restUntil = now + Math.min((now - start) * SPARE_TIME_DIVISOR, LONGEST_REST.toNanos());
             isFailing = true;
             return false;
         }

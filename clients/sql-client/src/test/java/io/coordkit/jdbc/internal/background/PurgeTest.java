@@ -76,6 +76,23 @@ class PurgeTest {
         }
     }
 
+    @Test
+    void aSlowFailure_isFollowedByARest_ofAMinuteAtMost() {
+        Purge hanging = endless(30_000, () -> {
+            batches.incrementAndGet();
+            throw new IllegalStateException("no answer");
+        });
+
+        hanging.runIn(loop);
+        nanos.addAndGet(Duration.ofSeconds(59).toNanos());
+        hanging.runIn(loop);
+        assertThat(batches).hasValue(1);
+
+        nanos.addAndGet(INTERVAL.toNanos());
+        hanging.runIn(loop);
+        assertThat(batches).hasValue(2);
+    }
+
     /** Counts the runs in 30 intervals, with this many old and new rows in each. */
     private int runs(Duration interval, int found, int added) {
         Purge purge = new Purge("Rows", nanos::get, () -> {
