@@ -27,8 +27,11 @@ public final class StuckNote {
     /** Marks the refusal of a branch that an operator can settle at its participant. */
     public static final String STOPPED_BRANCH = "needs attention: ";
 
+    /** The beginning of the note that replaces this one when an operator ends the transaction. */
+    public static final String ENDED_BY_HAND = "ended by hand: ";
+
     /** The beginning of the last result of a branch whose participant the coordinator does not know. */
-    static final String UNREGISTERED = "no participant '";
+    public static final String UNREGISTERED = "no participant '";
 
     private static final String FAILURE = "error: ";
 

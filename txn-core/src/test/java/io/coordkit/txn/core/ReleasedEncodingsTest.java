@@ -40,6 +40,8 @@ class ReleasedEncodingsTest {
         assertThat(StuckNote.part(new TxnDetails.Branch("2", "stock", false, 9, "HEURISTIC: lost")))
                 .isEqualTo("branch 2 (stock): 9 attempts, last HEURISTIC: lost");
         assertThat(StuckNote.STOPPED_BRANCH).isEqualTo("needs attention: ");
+        assertThat(StuckNote.ENDED_BY_HAND).isEqualTo("ended by hand: ");
+        assertThat(StuckNote.UNREGISTERED).isEqualTo("no participant '");
         assertThat(ConflictRefusals.reason("shop"))
                 .isEqualTo("database 'shop' rolled back its changes because of a conflict with another transaction");
         assertThat(StuckTransactions.REPORT).isEqualTo("coordkit:diverged:");

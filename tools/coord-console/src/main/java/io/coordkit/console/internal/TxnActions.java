@@ -8,6 +8,7 @@ import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
@@ -25,8 +26,6 @@ import org.slf4j.LoggerFactory;
 
 /** Retries and ends transactions. No action changes a decision or deletes an entry. Thread-safe. */
 record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
-    static final String BY_HAND = "ended by hand: ";
-
     private static final Logger log = LoggerFactory.getLogger(TxnActions.class);
 
     /** Checks the order, and returns who has given it and why. */
@@ -119,7 +118,7 @@ record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
             return result(Kind.REFUSED, gid, OpenBranch.refusal(branches.toSettle(), commit));
         }
         String open = open(found);
-        if (!found.operatorView().log().finish(entry, BY_HAND + signature + "; open: " + open)) {
+        if (!found.operatorView().log().finish(entry, StuckNote.ENDED_BY_HAND + signature + "; open: " + open)) {
             return changed(gid);
         }
         found.operatorView().owners().forEach(owner -> owner.stop(gid));

@@ -68,7 +68,7 @@ final class TxnGuide {
             return (open.isEmpty() ? noted : open)
                     .stream().map(AttentionCause::text).collect(Collectors.joining("; "));
         }
-        boolean isForced = entry.status().note().startsWith(TxnActions.BY_HAND);
+        boolean isForced = entry.status().note().startsWith(StuckNote.ENDED_BY_HAND);
         return "The transaction is " + TxnViews.name(entry.status().state())
                 + (isForced ? ", because an operator has ended it by force" : "");
     }

@@ -6,6 +6,7 @@ import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -83,7 +84,7 @@ final class TxnViews {
      */
     static List<TxnEntry.Branch> open(TxnEntry entry) {
         String note = entry.status().note();
-        if (entry.status().state().isFinished() && !note.startsWith(TxnActions.BY_HAND)) {
+        if (entry.status().state().isFinished() && !note.startsWith(StuckNote.ENDED_BY_HAND)) {
             return List.of();
         }
         List<TxnEntry.Branch> named = entry.branches().stream()

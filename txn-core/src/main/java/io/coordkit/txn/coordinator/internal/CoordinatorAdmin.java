@@ -11,6 +11,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.PlainLogAccess;
 import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnFacts;
@@ -134,7 +135,7 @@ final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, Branch
             requireSettled(entry, waiting);
             String open = waiting.stream().map(BranchProgress::toString).collect(Collectors.joining("; "));
             log.warn("Transaction {}: ended by hand, {}; open: {}", gid, LogText.line(reason), LogText.line(open));
-            runtime.log().finishByHand(gid, "ended by hand: " + reason + "; open: " + open);
+            runtime.log().finishByHand(gid, StuckNote.ENDED_BY_HAND + reason + "; open: " + open);
             phases.stop(gid);
         }
         return status(gid);

@@ -116,7 +116,7 @@ final class SecondPhase {
         }
         BranchEndpoint endpoint = runtime.participants().get(branch.participant());
         if (endpoint == null) {
-            giveUp(branch, attempt, "no participant '" + branch.participant() + "' is registered here");
+            giveUp(branch, attempt, StuckNote.UNREGISTERED + branch.participant() + "' is registered here");
             return;
         }
         BranchCall call = new BranchCall(
