@@ -91,6 +91,22 @@ class InternalPackagesTest {
         assertThat(forbidden).isEmpty();
     }
 
+    /** Otherwise a permission would outlive its reason. */
+    @Test
+    void eachPermission_isUsed() {
+        Set<List<String>> uses = MainCode.uses()
+                .filter(use -> use.getTargetClass().getName().contains(".internal."))
+                .map(use -> List.of(MainCode.moduleOf(use.getOriginClass()), MainCode.packageOf(use.getTargetClass())))
+                .collect(Collectors.toSet());
+
+        assertThat(PERMISSIONS)
+                .allSatisfy(permission -> assertThat(uses.stream()
+                                .filter(use -> permission.covers(use.get(0), use.get(1)))
+                                .map(use -> use.get(1)))
+                        .as("the packages that %s use", permission.modules())
+                        .containsAll(permission.packages()));
+    }
+
     /** Java refuses such jars on the module path. */
     @Test
     void noPackage_isSplitBetweenModules() {

@@ -8,6 +8,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.lock.Hold;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.txn.Codec;
@@ -25,12 +26,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SnapshotIsolationTest {
     private static final Saga<String> SAGA =
             Saga.named("order", 1, Codec.text()).then(SagaStep.<String>local("tell", (step, text) -> {}));
+    private static final SagaSignal<String> PAID = SagaSignal.named("paid", Codec.text());
+    private static final Saga<String> WAITING = Saga.named("payment", 1, Codec.text())
+            .step(SagaStep.<String, String>signal(PAID, Duration.ofHours(1), (step, text, paid) -> {}));
 
     @ParameterizedTest
-    @ValueSource(strings = {"inbox", "outbox", "sagas", "fence"})
+    @ValueSource(strings = {"inbox", "outbox", "sagas", "signal", "fence"})
     void aConflictInTheCallersTransaction_hasTheStandardState_andRemediesThatWork(String part) throws Exception {
         try (Bookshop shop = new Bookshop(Database.MARIADB);
-                Coordkit kit = Coordkit.on(shop.pool).saga(SAGA).open()) {
+                Coordkit kit = Coordkit.on(shop.pool).saga(SAGA).saga(WAITING).open()) {
             Call call = callOf(part, shop, kit);
 
             assertThatThrownBy(() -> overlap(shop, call, "REPEATABLE READ", "ON"))
@@ -47,6 +51,8 @@ class SnapshotIsolationTest {
     }
 
     private interface Call {
+        default void prepare(String id) {}
+
         void run(Connection connection, String id) throws Exception;
     }
 
@@ -56,6 +62,18 @@ class SnapshotIsolationTest {
             case "inbox" -> (connection, id) -> kit.inbox("pay").once(connection, id, same -> {});
             case "outbox" -> (connection, id) -> outbox.send(connection, "mail", id, Codec.text(), "text");
             case "sagas" -> (connection, id) -> kit.sagas().start(connection, SAGA, id, "text");
+            case "signal" ->
+                new Call() {
+                    @Override
+                    public void prepare(String id) {
+                        kit.sagas().start(WAITING, id, "text");
+                    }
+
+                    @Override
+                    public void run(Connection connection, String id) throws SQLException {
+                        kit.sagas().signal(connection, id, PAID, "text");
+                    }
+                };
             default -> {
                 Shop.execute(shop.pool, "CREATE TABLE stock (id INT PRIMARY KEY, fence_era INT, fence_token BIGINT)");
                 Shop.execute(shop.pool, "INSERT INTO stock VALUES (1, 0, 0)");
@@ -72,6 +90,7 @@ class SnapshotIsolationTest {
     /** Two transactions read. Then each makes the same call, and commits. */
     private static void overlap(Bookshop shop, Call call, String level, String snapshots) throws Exception {
         String id = UUID.randomUUID().toString();
+        call.prepare(id);
         try (Connection first = DriverManager.getConnection(shop.pool.getJdbcUrl());
                 Connection second = DriverManager.getConnection(shop.pool.getJdbcUrl())) {
             for (Connection each : List.of(first, second)) {
