@@ -59,7 +59,6 @@ final class RedisReadWriteAdmin implements AdminBackend {
         });
     }
 
-    /** Runs on the JDK's common thread pool, as {@link RedisAdmin#list} does. */
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
         return CompletableFuture.supplyAsync(
