@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * <p>Suppose that a confirm fails again and again, and you want to do its work by hand. First {@link #stop} the call,
  * unless it is stopped already. Then check whether it took effect, do the missing work, and report the outcome with
- * {@link #settle}. If the transaction needs attention, finally call {@link TxnAdmin#retry}. None of these actions can
- * change the decision to commit or abort.
+ * {@link #settle}. If the coordinator has given up on the transaction ("needs attention"), finally call
+ * {@link TxnAdmin#retry}. None of these actions can change the decision to commit or abort.
  *
  * <p>Each action takes the {@link BranchDetails#revision} that the operator saw. It returns false if the branch has
  * changed since then, or is not stored. It throws an {@link IllegalStateException} if the branch's state does not allow

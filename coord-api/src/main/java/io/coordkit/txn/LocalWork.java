@@ -8,8 +8,9 @@ import java.sql.SQLException;
  * row here. These writes commit in the same database transaction as the decision to commit. So the order exists only if
  * the distributed transaction is committed.
  *
- * <p>The work runs on the caller's thread, with its tenant, user and trace, but in a transaction of its own. If a
- * routing data source gives this thread a connection to another database than the log's, the transaction is aborted.
+ * <p>The work runs on the caller's thread, with its tenant, user and trace. It does not join a database transaction
+ * that the caller has open. If a routing data source gives this thread a connection to another database than the log's,
+ * the transaction is aborted.
  *
  * <p>In some cases, the work runs on a thread of the coordinator instead, without the caller's tenant and user.
  * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}. See

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets operators list, retry and end transactions that do not finish by themselves. Callers can end transactions that
- * participants have not acknowledged, so give only operators access. Thread-safe.
+ * Lets operators list, retry and end transactions that do not finish by themselves. Give only operators access, because
+ * this interface can end a transaction before all its participants have confirmed or cancelled. Thread-safe.
  */
 public interface TxnAdmin {
 

@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
  *
  * A store made by {@link #under} uses a clock that the test moves. All work then happens on the threads that move the
  * clock, close a hold or request a lock. So grants, losses, callbacks and the completion of futures come in the same
- * order in each run. Only the waits after a failure have a random length. Use {@code acquireAsync} in such tests,
- * because the blocking methods wait by the JVM's clock.
+ * order in each run. Only the pauses before a failed call is repeated have a random length. Use {@code acquireAsync} in
+ * such tests, because the blocking methods wait by the JVM's clock.
  *
  * <h2>Tokens and eras</h2>
  *
  * A new store numbers its grants from 1, and makes the fencing tokens from these numbers. So after a restart of the
- * process, new tokens are lower than the tokens that fences have stored. The fences would refuse the new holders. There
- * are two solutions:
+ * process, new tokens are lower than the tokens that fences have stored. A fence refuses writes with a lower token than
+ * the last one, so it would refuse the new holders. There are two solutions:
  *
  * <ul>
- * <li>Pass a greater era to {@code SqlFence} at each start.
+ * <li>Pass a greater era to {@code SqlFence} at each start. The era is a number that a fence compares before the token.
  * <li>Use a file that counts how often the store was started. Pass the file to {@link #counting}, or name it in the
  * setting {@code era-file} of a {@code memory:} URI. At each start, the number in the file is raised and forced to disk
  * before the first grant. Every token begins with this number, so tokens rise from start to start. The era of the
- * fences can then stay the same until this store replaces another one or is replaced itself. The file can count two
- * million starts.
+ * fences must then rise only if you move your locks to this store, or away from it. The file can count two million
+ * starts.
  * </ul>
  *
  * <p>Thread-safe. There is nothing to close.

@@ -31,9 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests for every source of worker numbers that keeps them in a store. A worker number tells the generators of
- * snowflake ids apart. The rules are described in {@code docs/contributors/contract.md}. To test a source, extend this
- * class and open sources on the store under test.
+ * Tests a source that leases worker numbers from a store. A worker number tells the generators of snowflake ids apart.
+ * The rules are described in {@code docs/contributors/contract.md}. To test a source, extend this class.
  *
  * <p>All checks use the store's clock. So on a slow machine a test takes longer, but its result is still correct.
  */

@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets several users share a log that only one process may open. The contracts open their log several times, as several
- * processes would. With this class, all these users share one open log. The log is closed when its last user has closed
- * it. Thread-safe.
+ * Lets a test open a transaction log several times, although only one process may open that log. The contract tests do
+ * this to imitate several processes. Each opening gets a view of the same log, which is closed when its last view is
+ * closed. Thread-safe.
  */
 public final class OneProcessLog {
     private final Supplier<TxnLog> opening;

@@ -18,18 +18,19 @@ import java.util.function.LongSupplier;
  *
  * <p><b>Promised:</b> ids never repeat across all processes that use one store. In
  * {@linkplain SegmentMode#STRICT strict} mode, ids ascend strictly in the order of this generator's calls. So strict
- * mode refuses an allocator whose ranges do not ascend, for example one that uses several databases. In
- * {@linkplain SegmentMode#STRIPED striped} mode, ids ascend within each thread if the allocator's ranges ascend.
+ * mode refuses an allocator that can return a lower range after a higher one, for example one that uses several
+ * databases. In {@linkplain SegmentMode#STRIPED striped} mode, ids ascend within each thread if the allocator's ranges
+ * ascend.
  *
  * <p><b>Not promised:</b> ids of different processes are in no order, because each process has its own ranges. There
  * can also be gaps. A generator that closes returns its unused ids to the store, which accepts them only if no later
  * range was allocated. If a process dies, its unused ids are never issued.
  *
  * <p><b>How.</b> In strict mode, each id costs one atomic addition. In striped mode, a thread needs one atomic addition
- * for a whole block of ids. At the middle and the end of a range, the generator measures how fast ids are used. If the
- * remaining ids last for less than {@link SegmentOptions#runway}, a background task fetches another range. This task
- * repeats failed calls with growing pauses. Callers wait only when all fetched ids are used up, and for at most
- * {@link SegmentOptions#patience}. To keep the order, the generator uses up one range before it begins the next.
+ * to take many ids of a range for itself. At the middle and the end of a range, the generator measures how fast ids are
+ * used. If the remaining ids last for less than {@link SegmentOptions#runway}, a background task fetches another range.
+ * This task repeats failed calls with growing pauses. Callers wait only when all fetched ids are used up, and for at
+ * most {@link SegmentOptions#patience}. To keep the order, the generator uses up one range before it begins the next.
  *
  * <p>The idea to fetch ranges ahead of time is from Meituan's Leaf (2017). The idea to fetch further ahead when ids are
  * used faster is from CosId.

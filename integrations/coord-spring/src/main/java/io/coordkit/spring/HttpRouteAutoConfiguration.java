@@ -11,8 +11,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Lets other services call this application's transaction participants over HTTP, and ask for the outcomes of
- * transactions. It is active only if {@code coordkit.http.secret} is set.
+ * Lets other services call this application's participants of transactions and sagas over HTTP. They can also deliver
+ * messages to it, and ask for the outcomes of transactions. It is active only if {@code coordkit.http.secret} is set.
  */
 @AutoConfiguration
 @ConditionalOnCoordkit

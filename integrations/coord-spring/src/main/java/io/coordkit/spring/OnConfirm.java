@@ -9,8 +9,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks the method of a {@link Participant} that confirms a reservation. It runs only after the try has succeeded, and
- * is repeated until it succeeds. Its parameters are the request and, optionally, the result of the try and a
- * {@link io.coordkit.txn.spi.BranchCall} or a {@code StepContext}. It returns nothing.
+ * is repeated until it succeeds. Its first parameter is the request. Two more are optional: the result of the try, and
+ * either a {@link io.coordkit.txn.spi.BranchCall} or a {@code StepContext}. It returns nothing.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -56,11 +56,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Work that is still running at the transaction's deadline is rolled back. But each branch has at least 5 s for its
  * work.
  *
- * <p><b>Not promised:</b> while the log cannot be reached, a prepared branch of a two-phase commit cannot end, and
- * keeps its row locks. If a prepare arrives after the rollback of the same branch, it is usually refused. A process
- * recognises only the latest 10,000 rollbacks that it has received since its start. Otherwise the work is done, and
- * rolled back as soon as the log has answered. In a three-phase commit ({@link Builder#endsAlone}), a branch may commit
- * or roll back by itself, against the decision.
+ * <p><b>Limits:</b> while the log cannot be reached, a prepared branch of a two-phase commit cannot end, and keeps its
+ * row locks. If a prepare arrives after the rollback of the same branch, it is usually refused. But a process remembers
+ * only the latest 10,000 rollbacks since its start. If it does not know of the rollback, the work is done, and rolled
+ * back as soon as the log has answered. In a three-phase commit ({@link Builder#endsAlone}), a branch may commit or
+ * roll back by itself, against the decision.
  *
  * <p>Thread-safe.
  *

@@ -4,7 +4,7 @@ package io.coordkit.testkit.lock.fault;
  * A fault that a test causes while processes compete for a lock.
  *
  * @param name the name in the table of results, for example {@code holder paused}
- * @param fair whether the lock clients use the option {@code fair}, on a backend that promises it
+ * @param fair whether the lock clients use the option {@code fair}, if the backend supports fair locks
  * @param fencedOnly whether the fault can make the store give the lock to two holders, so that only fencing tokens
  *     protect the resource. Overlapping holders are then counted, but the test does not fail
  * @param strike causes the fault

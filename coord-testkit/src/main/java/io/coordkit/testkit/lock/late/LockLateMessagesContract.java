@@ -27,10 +27,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Tests a lock backend while the network delays, repeats, reorders and drops single messages, and cuts connections.
  * Several clients acquire, cancel, extend and close locks at random. Valid holds must never overlap, tokens must rise,
- * and minimum times must be kept. When the network works again, every lock must become free.
+ * and a lock with a minimum hold time must stay taken for that time. When the network works again, every lock must
+ * become free.
  *
- * <p>A failure shows the seed and the history of the lock. The seed decides the choices of each caller and each network,
- * but not the order of threads. So a rare failure can need several runs with its seed.
+ * <p>A failure shows the seed and the history of the lock. The seed decides the choices of the callers and the faults
+ * of the network, but not the order of threads. So a rare failure can need several runs with its seed.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
