@@ -12,6 +12,7 @@ import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.internal.TlsProbe;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TooLate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -204,13 +205,11 @@ class RedlockVoteTest {
             mine.mutex("warm").acquire(PATIENCE).close();
             other.mutex("warm").acquire(PATIENCE).close();
             three.pause(1);
-            Duration took = timeToTakeTurns(mine, other);
-            for (int again = 0; again < 2 && took.compareTo(FAR_BELOW_THE_NODE_TIMEOUT) >= 0; again++) {
-                took = timeToTakeTurns(mine, other); // the machine may have been busy for a moment
-            }
+            long start = System.nanoTime();
+            takeTurns(mine, other);
             System.out.println("With one of three nodes hanging: acquire, refusal, release and acquire in "
-                    + took.toMillis() + " ms");
-            assertThat(took).isLessThan(FAR_BELOW_THE_NODE_TIMEOUT);
+                    + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
+            TooLate.check(start + FAR_BELOW_THE_NODE_TIMEOUT.toNanos(), "both turns, without the hanging node");
             three.resume(1);
             Patiently.await("the late votes are released", PATIENCE, () -> three.voteOf(1, "a") == null);
         } finally {
@@ -218,13 +217,11 @@ class RedlockVoteTest {
         }
     }
 
-    private static Duration timeToTakeTurns(LockClient mine, LockClient other) throws InterruptedException {
-        long start = System.nanoTime();
+    private static void takeTurns(LockClient mine, LockClient other) throws InterruptedException {
         Hold hold = mine.mutex("a").acquire(PATIENCE);
         assertThat(other.mutex("a").tryAcquire()).as("busy").isEmpty();
         hold.close();
         other.mutex("a").acquire(PATIENCE).close();
-        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
@@ -244,14 +245,7 @@ class SqlWaitersTest {
     void aDeadWaiterThatIsNotified_delaysTheNextOneOnlyForAShortTime(PostgreSqlServer server) throws Exception {
         TestDatabase database = new TestDatabase(server.createDatabase("dead"));
         Duration shortTime = SqlWakeups.POLL_WITH_NOTIFICATIONS.minusSeconds(1);
-        Duration delay = shortTime;
-        for (int i = 0; i < 3 && delay.compareTo(shortTime) >= 0; i++) { // the machine may be slow for a moment
-            delay = delayByADeadWaiter(database, "a" + i);
-        }
-        assertThat(delay).isLessThan(shortTime);
-    }
-
-    private static Duration delayByADeadWaiter(TestDatabase database, String name) throws Exception {
+        String name = "a";
         try (LockBackend backend = database.open();
                 LockClient client = Locks.on(
                         database.open(), LockOptions.DEFAULTS.withTtl(TTL), LockRuntime.standard(CoordObserver.NONE))) {
@@ -264,7 +258,7 @@ class SqlWaitersTest {
             long releasedAt = System.nanoTime();
             answer(holder.abandon());
             next.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).close();
-            return Duration.ofNanos(System.nanoTime() - releasedAt);
+            TooLate.check(releasedAt + shortTime.toNanos(), "the next waiter gets the lock before its poll");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.id.snowflake.SnowflakeOptions;
 import io.coordkit.id.spi.WorkerRecord;
+import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.Servers;
@@ -70,18 +71,10 @@ class SqlWorkerStoreTest {
             WorkerLease lease = source.acquire("order", 1, window);
             proxy.cut();
 
-            Duration took = timeToFail(lease);
-            for (int again = 0; again < 2 && took.compareTo(window) >= 0; again++) {
-                took = timeToFail(lease); // the machine may have been busy for a moment
-            }
-            assertThat(took).isLessThan(window);
+            long end = System.nanoTime() + window.toNanos();
+            assertThatThrownBy(lease::renew).isInstanceOf(IdUnavailableException.class);
+            TooLate.check(end, "the renewal fails within the window of %s", window);
         }
-    }
-
-    private static Duration timeToFail(WorkerLease lease) {
-        long began = System.nanoTime();
-        assertThatThrownBy(lease::renew).isInstanceOf(IdUnavailableException.class);
-        return Duration.ofNanos(System.nanoTime() - began);
     }
 
     /** With useAffectedRows=true, MySQL's driver does not count rows whose values did not change. */
