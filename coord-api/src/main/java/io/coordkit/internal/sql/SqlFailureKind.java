@@ -115,7 +115,8 @@ public enum SqlFailureKind {
         return switch (this) {
             case NO_DRIVER ->
                 Optional.of("Add the database's JDBC driver to the class path, org.postgresql:postgresql for PostgreSQL"
-                        + " and com.mysql:mysql-connector-j for MySQL and MariaDB. If the driver is present, correct"
+                        + " and com.mysql:mysql-connector-j for MySQL and MariaDB. A URL that names a wrapper, such as"
+                        + " jdbc:p6spy:, also needs the wrapper's jar. If the driver is present, correct"
                         + " the URL, or let your build merge the service files of a shaded jar");
             case BAD_LOGIN -> Optional.of("Correct user and password, or the account");
             case NO_DATABASE -> Optional.of("Create the database, or correct its name in the URL");
