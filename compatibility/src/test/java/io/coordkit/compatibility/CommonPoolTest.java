@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import io.coordkit.config.Settings;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockPage;
 import io.coordkit.lock.Locks;
+import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
@@ -22,7 +25,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -75,14 +80,32 @@ class CommonPoolTest {
             callServerThatHangsUp();
             for (String store : stores) {
                 String name = UUID.randomUUID().toString();
-                try (LockClient locks = Patiently.open(() -> Locks.open(store));
+                try (LockClient locks = Patiently.open(() -> open(store));
                         Hold hold = locks.mutex(name).acquire(MAX_WAIT)) {
                     assertThat(locks.admin().list(name, 10)).containsExactly(name);
-                    assertThat(locks.admin().page(name, "", 10).holders()).hasSize(1);
+                    assertThat(namesOnAllPages(locks, name)).containsOnly(name);
                     hold.check();
                 }
             }
             System.exit(0);
+        }
+
+        /** A list scans all keys of each Redlock node, and may take longer than a vote. */
+        private static LockClient open(String store) {
+            Map<String, String> settings = store.startsWith("redlock:") ? Map.of("node-timeout", "5s") : Map.of();
+            return Locks.open(store, new Settings("", settings), CoordObserver.NONE);
+        }
+
+        /** On Redis, each page scans only some keys, and other tests have left theirs. */
+        private static List<String> namesOnAllPages(LockClient locks, String prefix) throws InterruptedException {
+            List<String> names = new ArrayList<>();
+            String next = "";
+            do {
+                LockPage page = locks.admin().page(prefix, next, 100);
+                page.holders().forEach(holder -> names.add(holder.name()));
+                next = page.next();
+            } while (!next.isEmpty());
+            return names;
         }
 
         private static void callServerThatHangsUp() throws IOException {
