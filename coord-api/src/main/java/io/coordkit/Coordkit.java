@@ -216,7 +216,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     /**
      * Closes everything that the kit has opened. Deliveries, steps and calls from other services may still be running.
      * They first get 5 s to end, and can use the whole kit during that time. The next start or another process
-     * continues unfinished work. Idempotent.
+     * continues unfinished work. If a database does not answer, each of its parts waits some seconds more. Idempotent.
      */
     @Override
     public void close() {
