@@ -37,7 +37,7 @@ class SnapshotIsolationTest {
                 Coordkit kit = Coordkit.on(shop.pool).saga(SAGA).saga(WAITING).open()) {
             Call call = callOf(part, shop, kit);
 
-            assertThatThrownBy(() -> overlap(shop, call, "REPEATABLE READ", "ON"))
+            assertThatThrownBy(() -> overlap(shop, kit, call, "REPEATABLE READ", "ON"))
                     .isInstanceOfSatisfying(
                             SQLTransactionRollbackException.class,
                             e -> assertThat(e.getSQLState()).isEqualTo("40001"))
@@ -45,14 +45,12 @@ class SnapshotIsolationTest {
                     .containsOnlyOnce("READ COMMITTED")
                     .contains("innodb_snapshot_isolation");
 
-            overlap(shop, call, "READ COMMITTED", "ON");
-            overlap(shop, call, "REPEATABLE READ", "OFF");
+            overlap(shop, kit, call, "READ COMMITTED", "ON");
+            overlap(shop, kit, call, "REPEATABLE READ", "OFF");
         }
     }
 
     private interface Call {
-        default void prepare(String id) {}
-
         void run(Connection connection, String id) throws Exception;
     }
 
@@ -62,18 +60,7 @@ class SnapshotIsolationTest {
             case "inbox" -> (connection, id) -> kit.inbox("pay").once(connection, id, same -> {});
             case "outbox" -> (connection, id) -> outbox.send(connection, "mail", id, Codec.text(), "text");
             case "sagas" -> (connection, id) -> kit.sagas().start(connection, SAGA, id, "text");
-            case "signal" ->
-                new Call() {
-                    @Override
-                    public void prepare(String id) {
-                        kit.sagas().start(WAITING, id, "text");
-                    }
-
-                    @Override
-                    public void run(Connection connection, String id) throws SQLException {
-                        kit.sagas().signal(connection, id, PAID, "text");
-                    }
-                };
+            case "signal" -> (connection, id) -> kit.sagas().signal(connection, "waiting-" + id, PAID, "text");
             default -> {
                 Shop.execute(shop.pool, "CREATE TABLE stock (id INT PRIMARY KEY, fence_era INT, fence_token BIGINT)");
                 Shop.execute(shop.pool, "INSERT INTO stock VALUES (1, 0, 0)");
@@ -88,9 +75,10 @@ class SnapshotIsolationTest {
     }
 
     /** Two transactions read. Then each makes the same call, and commits. */
-    private static void overlap(Bookshop shop, Call call, String level, String snapshots) throws Exception {
+    private static void overlap(Bookshop shop, Coordkit kit, Call call, String level, String snapshots)
+            throws Exception {
         String id = UUID.randomUUID().toString();
-        call.prepare(id);
+        kit.sagas().start(WAITING, "waiting-" + id, "text");
         try (Connection first = DriverManager.getConnection(shop.pool.getJdbcUrl());
                 Connection second = DriverManager.getConnection(shop.pool.getJdbcUrl())) {
             for (Connection each : List.of(first, second)) {
