@@ -152,11 +152,13 @@ class ReleaseListenerTest {
             Semaphore woken = new Semaphore(0);
             granted(backend, "a");
             SqlRequest waiter = (SqlRequest) waiting(backend, "a", woken::release);
-            Patiently.await("the client listens", MAX_WAIT, () -> database.count(LISTENERS) == 1);
-            // Both arrive together, and the second one is the only reason for a wake-up.
-            database.execute("NOTIFY coordkit_lock, 'hello'; NOTIFY coordkit_lock, '" + waiter.ticket() + "'");
-            assertThat(woken.tryAcquire(MAX_WAIT.toSeconds() / 3, TimeUnit.SECONDS))
-                    .isTrue();
+
+            // Both arrive together, and the second one is the only reason for a wake-up. They are sent repeatedly,
+            // because the server cannot tell the listener from its probe, which ignores them.
+            Patiently.await("the wake-up", MAX_WAIT.dividedBy(3), () -> {
+                database.execute("NOTIFY coordkit_lock, 'hello'; NOTIFY coordkit_lock, '" + waiter.ticket() + "'");
+                return woken.tryAcquire();
+            });
         }
     }
 
