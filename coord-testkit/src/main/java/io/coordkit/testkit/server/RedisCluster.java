@@ -113,9 +113,12 @@ public final class RedisCluster implements TestService {
                     Integer.toString(servers.get(i).peerPort()));
         }
         for (int i = 0; i < MASTERS; i++) {
-            String from = Integer.toString(firstSlot(i));
-            String to = Integer.toString(firstSlot(i + 1) - 1);
-            servers.get(i).command("CLUSTER", "ADDSLOTSRANGE", from, to);
+            // Redis 6.2 has no ADDSLOTSRANGE.
+            Stream<String> slots =
+                    IntStream.range(firstSlot(i), firstSlot(i + 1)).mapToObj(Integer::toString);
+            servers.get(i)
+                    .command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots)
+                            .toArray(String[]::new));
         }
         Await.until(() -> all("cluster_known_nodes", "6"), START_TIMEOUT, this + " to join each other");
         for (int i = MASTERS; i < servers.size(); i++) {

@@ -100,7 +100,7 @@ public final class RedisSentinels implements TestService {
         for (int i = 0; i < REPLICAS; i++) {
             servers.add(RedisServer.begin(
                     places,
-                    Stream.concat(Stream.of("--replicaof", "127.0.0.1 " + port), Stream.of(common))
+                    Stream.concat(Stream.of("--replicaof", "127.0.0.1", Integer.toString(port)), Stream.of(common))
                             .toArray(String[]::new)));
         }
         List<String> watch = List.of(
