@@ -113,12 +113,7 @@ public final class RedisCluster implements TestService {
                     Integer.toString(servers.get(i).peerPort()));
         }
         for (int i = 0; i < MASTERS; i++) {
-            // Redis 6.2 has no ADDSLOTSRANGE.
-            Stream<String> slots =
-                    IntStream.range(firstSlot(i), firstSlot(i + 1)).mapToObj(Integer::toString);
-            servers.get(i)
-                    .command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots)
-                            .toArray(String[]::new));
+            addSlots(servers.get(i), firstSlot(i), firstSlot(i + 1) - 1);
         }
         Await.until(() -> all("cluster_known_nodes", "6"), START_TIMEOUT, this + " to join each other");
         for (int i = MASTERS; i < servers.size(); i++) {
@@ -232,5 +227,11 @@ public final class RedisCluster implements TestService {
     @Override
     public String toString() {
         return uri();
+    }
+
+    /** Names each slot, because Redis 6.2 has no ADDSLOTSRANGE. */
+    static void addSlots(RedisServer server, int first, int last) {
+        Stream<String> slots = IntStream.rangeClosed(first, last).mapToObj(Integer::toString);
+        server.command(Stream.concat(Stream.of("CLUSTER", "ADDSLOTS"), slots).toArray(String[]::new));
     }
 }

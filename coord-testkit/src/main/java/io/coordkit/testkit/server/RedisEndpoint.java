@@ -39,7 +39,7 @@ public final class RedisEndpoint implements AutoCloseable {
         return redis.prepared(() -> {
             node.command("CONFIG", "SET", "cluster-announce-ip", "127.0.0.1");
             node.command("CONFIG", "SET", "cluster-announce-port", Integer.toString(redis.network.port()));
-            node.command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+            RedisCluster.addSlots(node, 0, 16383);
             Await.until(() -> node.command("CLUSTER", "INFO").contains("state:ok"), TIMEOUT, node + " to be healthy");
         });
     }
