@@ -298,7 +298,7 @@ public final class RedisServer extends HostedServer {
      * missing.
      */
     public String info(String field) {
-        return field(command("INFO", "everything"), field);
+        return field(command("INFO", "all"), field);
     }
 
     /** Finds the line {@code name:value} in the given lines, and returns the value; empty if there is no such line. */
