@@ -606,7 +606,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/5277d40a/${project.artifactId}.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/1d5e86ec/${project.artifactId}.jar</path>
               </file>
             </oldVersion>
             <parameter>

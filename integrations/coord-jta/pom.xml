@@ -15,8 +15,6 @@
   <description>Steps, messages and sagas in the application's JTA transactions</description>
 
   <properties>
-    <!-- No release has this module yet. -->
-    <compatibility.skip>true</compatibility.skip>
     <module.name>io.coordkit.jta</module.name>
   </properties>
 
