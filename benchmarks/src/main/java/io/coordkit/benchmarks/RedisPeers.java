@@ -26,15 +26,28 @@ final class RedisPeers implements AutoCloseable {
     private final List<Runnable> open = new ArrayList<>();
 
     Pair coordkitOverLettuce() {
-        LockClient locks = Locks.open(server.uri(), OVER_LETTUCE, CoordObserver.NONE);
-        open.add(locks::close);
-        return Pair.of(locks);
+        return Pair.of(locksOverLettuce());
     }
 
     Pair coordkitOverRedisson() {
+        return Pair.of(locksOverRedisson());
+    }
+
+    LockClient locksOverLettuce() {
+        LockClient locks = Locks.open(server.uri(), OVER_LETTUCE, CoordObserver.NONE);
+        open.add(locks::close);
+        return locks;
+    }
+
+    LockClient locksOverRedisson() {
         LockClient locks = RedisLocks.using(redisson());
         open.add(0, locks::close);
-        return Pair.of(locks);
+        return locks;
+    }
+
+    /** The reentrant lock, whose unlock waits for Redis as those of the peers do. */
+    static Pair reentrant(LockClient locks) {
+        return (name, held) -> lockAndUnlock(locks.mutex(name).asReentrantLock(), held);
     }
 
     private RedissonClient redisson() {

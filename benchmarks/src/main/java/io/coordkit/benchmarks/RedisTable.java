@@ -45,6 +45,13 @@ final class RedisTable {
             // No other row uses the code with which clients wait for each other.
             Rounds.warmUp(CONTENDERS, clients, TimeUnit.SECONDS.toNanos(5));
             table.rows.put("one name, 8 clients", Rounds.compare(CONTENDERS, clients));
+            each.put("Lettuce", RedisPeers.reentrant(peers.locksOverLettuce()));
+            each.put("Redisson", RedisPeers.reentrant(peers.locksOverRedisson()));
+            Rounds.warmUp(2, workers(each, Pair::ownNames), TimeUnit.SECONDS.toNanos(1));
+            for (int count : new int[] {1, 8}) {
+                table.rows.put(
+                        "reentrant, " + count + " threads", Rounds.compare(count, workers(each, Pair::ownNames)));
+            }
         }
         return table;
     }

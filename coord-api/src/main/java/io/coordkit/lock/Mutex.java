@@ -10,7 +10,7 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>The lock belongs to a {@link Hold}, and not to a thread. Any thread may use and close the hold. If a thread that
  * holds the lock acquires it again, it waits like every other thread. To enter the lock again, call
- * {@link Hold#reenter()}.
+ * {@link Hold#reenter()}, or use {@link #asReentrantLock()}.
  *
  * <p>Waiting threads do not poll the store, because the client notifies them. A caller can wait for at most 366 days,
  * and its maximum wait must be longer than zero. Thread-safe.
@@ -105,15 +105,19 @@ public interface Mutex {
     }
 
     /**
-     * Returns this mutex as a {@link Lock} of the JDK. The thread that locks it is its owner. The owner may lock it
-     * again without a call to the store, and must unlock it the same number of times. All {@code Lock} objects for one
-     * name from one client are the same lock. If a thread locks several of them, and only some have a lease, the one
-     * that it locked first decides whether a lease applies.
+     * Returns this mutex as a lock that belongs to a thread, which may lock it again. The thread can also get its hold,
+     * with the fencing token.
      *
-     * <p>{@code lock} waits up to 366 days. {@code lock} and {@code tryLock} throw {@link LockUnreachableException} if
-     * the store does not answer, as the methods above do. They throw {@link LockLostException} if the owner locks again
-     * but the lock was lost. The last {@code unlock} of a lost lock also throws it, after it has released the lock.
-     * Conditions are not supported.
+     * @throws UnsupportedOperationException if an application's own mutex has no {@link FencedLock} as its
+     *     {@link #asLock()}
      */
+    default FencedLock asReentrantLock() {
+        if (asLock() instanceof FencedLock lock) {
+            return lock;
+        }
+        throw new UnsupportedOperationException(getClass().getName() + " has no reentrant lock with a token");
+    }
+
+    /** Returns the same lock as {@link #asReentrantLock()}, as a plain {@link Lock} of the JDK. */
     Lock asLock();
 }

@@ -14,9 +14,9 @@ import java.util.concurrent.locks.ReadWriteLock;
  * not held for a while, the store may have forgotten the last writer's token. The first reader then gets a new, greater
  * token, and the readers that hold the lock together with it get the same one.
  *
- * <p>A mutex of the same name is a different lock. A reader cannot become a writer: if a thread holds the read lock and
- * waits for the write lock, it waits for itself. Get a read-write lock from {@link LockClient#readWrite}. Immutable and
- * thread-safe.
+ * <p>A mutex of the same name is a different lock. Holds do not belong to threads. So code that has a hold of one
+ * side and acquires the other side waits for itself; {@link #asReadWriteLock()} does not. Get a read-write lock from
+ * {@link LockClient#readWrite}. Immutable and thread-safe.
  */
 public final class ReadWriteMutex {
     private final Mutex read;
@@ -49,9 +49,12 @@ public final class ReadWriteMutex {
     }
 
     /**
-     * Returns this lock as a {@link ReadWriteLock} of the JDK; see {@link Mutex#asLock()}. It differs from
-     * {@link java.util.concurrent.locks.ReentrantReadWriteLock} in one point: a thread that holds the write lock cannot
-     * get the read lock as well. It would wait for itself.
+     * Returns this lock as a {@link ReadWriteLock} of the JDK. Its two locks are the
+     * {@linkplain Mutex#asReentrantLock() reentrant locks} of {@link #read()} and {@link #write()}.
+     *
+     * <p>A thread that has the write lock can also take the read lock. It then keeps the writer's token, and excludes
+     * all other threads, until it has unlocked both. A thread that has only the read lock cannot get the write lock:
+     * {@code lock} throws an {@link IllegalMonitorStateException}, and {@code tryLock} returns false at once.
      */
     public ReadWriteLock asReadWriteLock() {
         return new ReadWriteLock() {

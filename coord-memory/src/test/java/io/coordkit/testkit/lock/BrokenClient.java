@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
 /** Wraps a correct client, and breaks the rules that no backend could break. */
@@ -54,7 +52,8 @@ final class BrokenClient implements LockClient {
 
     @Override
     public ReadWriteMutex readWrite(String name) {
-        return client.readWrite(name);
+        boolean apart = fault == LockFault.L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK;
+        return client.readWrite(apart ? name + System.identityHashCode(this) : name);
     }
 
     @Override
@@ -220,12 +219,7 @@ final class BrokenClient implements LockClient {
 
         @Override
         public Lock asLock() {
-            Lock lock = mutex.asLock();
-            return switch (fault) {
-                case L21_ANYBODY_MAY_UNLOCK -> new CarelessLock(lock);
-                case L61_AS_LOCK_IGNORES_INTERRUPTS -> new UninterruptibleLock(lock);
-                default -> lock;
-            };
+            return new BrokenLock(mutex, fault);
         }
     }
 
@@ -238,72 +232,6 @@ final class BrokenClient implements LockClient {
                     L72_NOBODY_WAITS_FOR_A_RELEASE -> new CarelessHold(hold, fault);
             default -> hold;
         };
-    }
-
-    /** Lets threads unlock that have not locked. */
-    private static final class CarelessLock extends ReentrantLock {
-        private static final long serialVersionUID = 1L;
-
-        private final transient Lock lock;
-
-        CarelessLock(Lock lock) {
-            this.lock = lock;
-        }
-
-        @Override
-        public void lock() {
-            lock.lock();
-        }
-
-        @Override
-        public boolean tryLock() {
-            return lock.tryLock();
-        }
-
-        @Override
-        public void unlock() {
-            try {
-                lock.unlock();
-            } catch (IllegalMonitorStateException notMine) {
-                // the fault
-            }
-        }
-    }
-
-    /** Locks although the thread was interrupted. */
-    private static final class UninterruptibleLock extends ReentrantLock {
-        private static final long serialVersionUID = 1L;
-
-        private final transient Lock lock;
-
-        UninterruptibleLock(Lock lock) {
-            this.lock = lock;
-        }
-
-        @Override
-        public void lock() {
-            lock.lock();
-        }
-
-        @Override
-        public void lockInterruptibly() {
-            lock.lock();
-        }
-
-        @Override
-        public boolean tryLock() {
-            return lock.tryLock();
-        }
-
-        @Override
-        public boolean tryLock(long timeout, TimeUnit unit) {
-            return lock.tryLock();
-        }
-
-        @Override
-        public void unlock() {
-            lock.unlock();
-        }
     }
 
     /** Does not count re-entries. */

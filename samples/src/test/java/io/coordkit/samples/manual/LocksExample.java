@@ -1,5 +1,6 @@
 package io.coordkit.samples.manual;
 
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LeaderElection;
 import io.coordkit.lock.LockAdmin;
@@ -25,6 +26,16 @@ final class LocksExample {
         try (Hold hold = mutex.acquire(Duration.ofSeconds(2))) { // LockTimeoutException if it stays busy
             hold.check(); // LockLostException if the lock was lost; no I/O
             System.out.println("Locked with token " + hold.token());
+        }
+    }
+
+    static void reentrant(LockClient locks) {
+        FencedLock lock = locks.mutex("sku:4711").asReentrantLock();
+        lock.lock();
+        try {
+            System.out.println("Locked with token " + lock.hold().token()); // the same at each re-entry
+        } finally {
+            lock.unlock();
         }
     }
 

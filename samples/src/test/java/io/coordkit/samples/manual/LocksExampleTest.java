@@ -42,6 +42,7 @@ class LocksExampleTest {
         LockOptions options = LockOptions.DEFAULTS.withTtl(Duration.ofHours(1));
         try (LockClient locks = MemoryLocks.create().connect(options, CoordObserver.NONE)) {
             LocksExample.mutex(locks);
+            LocksExample.reentrant(locks);
             LocksExample.job(locks);
             assertThat(locks.mutex("daily-invoices").tryAcquire()).isEmpty();
             LocksExample.shared(locks, Duration.ofSeconds(20));

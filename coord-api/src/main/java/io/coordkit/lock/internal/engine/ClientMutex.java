@@ -39,25 +39,15 @@ final class ClientMutex implements Mutex, AsyncAttempt {
 
     @Override
     public Optional<Hold> tryAcquire() throws InterruptedException {
-        Waiter waiter = Waiter.withoutWait(client.timing.now());
-        LockDriver lock = client.enqueue(id, waiter);
-        try {
-            return waiter.result().get();
-        } catch (InterruptedException e) {
-            lock.update(state -> state.withdraw(waiter, "interrupted"));
-            throw e;
-        } catch (ExecutionException e) {
-            throw rethrow(e);
-        }
+        return await(Waiter.withoutWait(client.timing.now()), lock -> {});
     }
 
     @Override
     public Optional<Hold> tryAcquire(Duration wait) throws InterruptedException {
         LockArguments.checkWait(wait);
         endIfInterrupted();
-        Waiter waiter = Waiter.withWait(client.timing.now(), wait);
-        LockDriver lock = client.enqueue(id, waiter);
-        try {
+        Waiter waiter = Waiter.withWait(client.timing.now());
+        return await(waiter, lock -> {
             Duration last = lastPart(wait);
             if (!isAnswered(waiter, wait.minus(last))) {
                 lock.update(LockState::refresh);
@@ -65,6 +55,36 @@ final class ClientMutex implements Mutex, AsyncAttempt {
                     lock.update(state -> state.timeOut(waiter));
                 }
             }
+        });
+    }
+
+    /** As {@link #tryAcquire(Duration)}, but the store has its full time to answer, even if the wait is shorter. */
+    Optional<Hold> tryAcquireWithAnswer(Duration wait) throws InterruptedException {
+        if (wait.compareTo(LockRequest.SILENCE) >= 0) {
+            return tryAcquire(wait);
+        }
+        Waiter waiter = Waiter.withShortWait(client.timing.now());
+        return await(waiter, lock -> {
+            lock.update(LockState::refresh);
+            if (!isAnswered(waiter, wait)) {
+                lock.update(state -> state.timeOutAfterAnswer(waiter));
+                if (!isAnswered(waiter, LockRequest.SILENCE.minus(wait))) {
+                    lock.update(state -> state.timeOut(waiter));
+                }
+            }
+        });
+    }
+
+    /** Ends the wait of a caller in time, on the caller's thread. */
+    @FunctionalInterface
+    private interface TimeLimit {
+        void enforce(LockDriver lock) throws InterruptedException, ExecutionException;
+    }
+
+    private Optional<Hold> await(Waiter waiter, TimeLimit limit) throws InterruptedException {
+        LockDriver lock = client.enqueue(id, waiter);
+        try {
+            limit.enforce(lock);
             return waiter.result().get();
         } catch (InterruptedException e) {
             lock.update(state -> state.withdraw(waiter, "interrupted"));
@@ -111,7 +131,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     @Override
     public CompletableFuture<Hold> acquireAsync(Duration wait) {
         LockArguments.checkWait(wait);
-        Waiter waiter = Waiter.withWait(client.timing.now(), wait);
+        Waiter waiter = Waiter.withWait(client.timing.now());
         LockDriver lock = client.enqueue(id, waiter);
         startTimer(lock, waiter, wait);
         return promise(lock, waiter, wait);

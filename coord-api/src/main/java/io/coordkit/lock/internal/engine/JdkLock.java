@@ -1,97 +1,134 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
-import io.coordkit.lock.Mutex;
+import io.coordkit.lock.internal.AwaitedRelease;
+import io.coordkit.lock.internal.engine.ThreadLocks.Owner;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 
 /**
- * Makes a {@link Mutex} usable as a {@link Lock} of the JDK. The lock belongs to a thread, which can lock it again
- * without a call to the store. The client keeps a register of all owners, so all instances for one name in one client
- * are the same lock.
+ * The standard {@link FencedLock}. Its state is in the client's {@link ThreadLocks}, so all instances for one name in
+ * one client are the same lock.
  */
-final class JdkLock implements Lock {
-    private final Mutex mutex;
+final class JdkLock implements FencedLock {
+    private final ClientMutex mutex;
     private final LockId id;
-    private final Map<Owner, Owned> register;
+    private final ThreadLocks register;
 
-    /** A thread that owns a lock. */
-    record Owner(LockId id, Thread thread) {}
-
-    /** The hold of one thread, and how many times the thread has locked it. Only that thread uses this object. */
-    static final class Owned {
-        private final Hold hold;
-        private int entries = 1;
-
-        Owned(Hold hold) {
-            this.hold = hold;
-        }
-    }
-
-    /** One attempt to get a hold, which an interrupt can end. */
+    /** One attempt to get a hold from the store. */
     @FunctionalInterface
-    private interface Attempt {
-        Optional<Hold> make() throws InterruptedException;
+    private interface Attempt<E extends Exception> {
+        Optional<Hold> make() throws E;
     }
 
-    JdkLock(Mutex mutex, LockId id, Map<Owner, Owned> register) {
+    JdkLock(ClientMutex mutex, LockId id, ThreadLocks register) {
         this.mutex = mutex;
-        this.id = new LockId(id.name(), id.kind(), null); // with and without a lease, it is the same lock
+        this.id = id;
         this.register = register;
     }
 
     @Override
     public void lock() {
-        if (!reenter()) {
-            own(uninterruptibly(() -> Optional.of(mutex.acquire(LockArguments.MAX_WAIT))));
-        }
+        enter(() -> uninterruptibly(this::acquire));
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
         ClientMutex.endIfInterrupted();
-        if (!reenter()) {
-            own(Optional.of(mutex.acquire(LockArguments.MAX_WAIT)));
-        }
+        enter(this::acquire);
+    }
+
+    private Optional<Hold> acquire() throws InterruptedException {
+        return Optional.of(mutex.acquire(LockArguments.MAX_WAIT));
     }
 
     @Override
     public boolean tryLock() {
-        return reenter() || own(uninterruptibly(mutex::tryAcquire));
+        return tryEnter(() -> uninterruptibly(mutex::tryAcquire));
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         ClientMutex.endIfInterrupted();
-        if (reenter()) {
-            return true;
+        long nanos = Math.min(unit.toNanos(time), LockArguments.MAX_WAIT.toNanos()); // Long.MAX_VALUE means "no limit"
+        return tryEnter(() -> nanos <= 0 ? mutex.tryAcquire() : mutex.tryAcquireWithAnswer(Duration.ofNanos(nanos)));
+    }
+
+    private <E extends Exception> void enter(Attempt<E> attempt) throws E {
+        ThreadEntries entries = register.get(me());
+        if (entries == null || entries.isLossShown()) {
+            own(attempt.make());
+        } else if (!reenter(entries)) {
+            throw new IllegalMonitorStateException("Lock '" + id.label() + "': " + Thread.currentThread()
+                    + " has the read lock, and would wait for itself. Unlock the read lock first");
         }
-        if (time <= 0) {
-            return own(mutex.tryAcquire());
+    }
+
+    private <E extends Exception> boolean tryEnter(Attempt<E> attempt) throws E {
+        ThreadEntries entries = register.get(me());
+        return entries == null || entries.isLossShown() || entries.hasLostItsLease()
+                ? own(attempt.make())
+                : reenter(entries);
+    }
+
+    /** Returns false if a reader wants to write. */
+    private boolean reenter(ThreadEntries entries) {
+        if (id.kind() == LockId.Kind.WRITE && entries.count(LockId.Kind.WRITE) == 0) {
+            return false;
         }
-        boolean unlimited = time > unit.convert(LockArguments.MAX_WAIT); // Long.MAX_VALUE usually means "no limit"
-        return own(mutex.tryAcquire(unlimited ? LockArguments.MAX_WAIT : Duration.of(time, unit.toChronoUnit())));
+        entries.hold().check();
+        entries.add(id.kind(), 1);
+        return true;
+    }
+
+    private boolean own(Optional<Hold> acquired) {
+        acquired.ifPresent(hold -> {
+            Owner me = me();
+            register.put(me, new ThreadEntries(id, hold, register.get(me)));
+            if (id.lease() != null) {
+                hold.onLost(() -> register.mayForget(me));
+            }
+        });
+        return acquired.isPresent();
     }
 
     @Override
     public void unlock() {
-        Owner me = me();
-        Owned owned = register.get(me);
-        if (owned == null) {
-            throw new IllegalMonitorStateException(
-                    "Lock '" + LockArguments.printable(mutex.name()) + "' is not held by " + me.thread());
-        }
-        owned.entries--;
-        if (owned.entries == 0) {
-            register.remove(me);
-            try (Hold last = owned.hold) {
-                last.check(); // reports a loss, because the caller has relied on the lock until now
+        ThreadEntries entries = requireEntered();
+        entries.add(id.kind(), -1);
+        if (entries.isEmpty()) {
+            register.remove(me(), entries);
+            try {
+                entries.hold().check(); // reports a loss, because the caller has relied on the lock until now
+            } finally {
+                AwaitedRelease.release(entries.hold());
             }
+        } else if (entries.isReplaced()) { // the other entries may be abandoned, so this may be the last unlock
+            entries.lossShown();
+            entries.hold().check();
         }
+    }
+
+    @Override
+    public Hold hold() {
+        return new UnclosableHold(requireEntered().hold());
+    }
+
+    @Override
+    public int getHoldCount() {
+        ThreadEntries entries = register.get(me());
+        if (entries == null || entries.count(id.kind()) == 0) {
+            return 0;
+        }
+        if (entries.isLost()) {
+            entries.lossShown();
+            register.mayForget(me());
+            return 0;
+        }
+        return (int) Math.min(entries.count(id.kind()), Integer.MAX_VALUE);
     }
 
     /** Not supported, because conditions would have to work across processes. */
@@ -100,23 +137,17 @@ final class JdkLock implements Lock {
         throw new UnsupportedOperationException("A distributed lock has no conditions");
     }
 
-    private boolean reenter() {
-        Owned owned = register.get(me());
-        if (owned == null) {
-            return false;
+    private ThreadEntries requireEntered() {
+        ThreadEntries entries = register.get(me());
+        if (entries == null || entries.count(id.kind()) == 0) {
+            throw new IllegalMonitorStateException(
+                    "Lock '" + id.label() + "' is not held by " + Thread.currentThread());
         }
-        owned.hold.check();
-        owned.entries++;
-        return true;
+        return entries;
     }
 
-    private boolean own(Optional<Hold> hold) {
-        hold.ifPresent(given -> register.put(me(), new Owned(given)));
-        return hold.isPresent();
-    }
-
-    private static Optional<Hold> uninterruptibly(Attempt attempt) {
-        boolean interrupted = false;
+    private static Optional<Hold> uninterruptibly(Attempt<InterruptedException> attempt) {
+        boolean interrupted = Thread.interrupted(); // a withdrawn first request could make the lock look busy
         try {
             while (true) {
                 try {
@@ -133,6 +164,11 @@ final class JdkLock implements Lock {
     }
 
     private Owner me() {
-        return new Owner(id, Thread.currentThread());
+        return new Owner(id.lock(), Thread.currentThread());
+    }
+
+    @Override
+    public String toString() {
+        return "FencedLock[" + id.label() + "]";
     }
 }

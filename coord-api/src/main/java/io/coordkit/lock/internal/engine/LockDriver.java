@@ -237,7 +237,7 @@ final class LockDriver implements LockEffects {
         runCallback(() -> runLogged(listener));
     }
 
-    private void runCallback(Runnable callback) {
+    void runCallback(Runnable callback) {
         try {
             client.runtime.callbacks().execute(callback);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {

@@ -15,7 +15,6 @@ import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +52,7 @@ public final class LockEngine {
     final LockTiming timing;
     final RenewalWatchdog watchdog;
     final ExitHook exit;
-    final Map<JdkLock.Owner, JdkLock.Owned> threadLocks = new ConcurrentHashMap<>();
+    final ThreadLocks threadLocks = new ThreadLocks();
 
     private final ConcurrentHashMap<String, LockDriver> shared = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<LockId.Lock, Set<LockDriver>> separate = new ConcurrentHashMap<>();
@@ -130,13 +129,13 @@ public final class LockEngine {
     }
 
     /**
-     * Returns the releases of the same lock that this client has begun with other requests. A tryAcquire() call takes
-     * the store's first answer. So it must wait for them, or it would find the lock busy.
+     * Returns the releases of the same lock that this client has begun with other requests. A call that may take
+     * the store's first answer must wait for them, or it would find the lock busy.
      */
     private CompletableFuture<?> releasesBefore(Waiter waiter, LockId id) {
         Set<LockDriver> others = separate.getOrDefault(id.lock(), Set.of());
         LockDriver other = id.isSeparate() ? shared.get(id.name()) : null;
-        if (waiter.waits() || (others.isEmpty() && other == null)) {
+        if (!waiter.mayTakeFirstAnswer() || (others.isEmpty() && other == null)) {
             return CompletableFuture.completedFuture(null);
         }
         return releasesOf(Stream.concat(others.stream(), Stream.ofNullable(other)), LockRequest::releaseAnswered);

@@ -3,6 +3,8 @@ package io.coordkit.lock.internal.engine;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.internal.AwaitedRelease;
+import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,7 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The standard {@link Hold}. The first hold of a lock and the holds that were re-entered from it share one
  * {@link LockOwnership}.
  */
-final class LockHold implements Hold {
+final class LockHold implements Hold, AwaitedRelease {
+    private static final Duration RELEASE_WAIT = Duration.ofSeconds(1);
+
     private final LockDriver lock;
     private final LockOwnership ownership;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -126,6 +130,29 @@ final class LockHold implements Hold {
                 lock.<Optional<Throwable>>compute(state -> Optional.ofNullable(
                                 ownership.request().failures().last()))
                         .orElse(null));
+    }
+
+    @Override
+    public void release() {
+        close();
+        try {
+            var unused = Uninterruptibly.get(released(), RELEASE_WAIT);
+        } catch (ExecutionException | TimeoutException e) {
+            // The driver repeats the release, and logs its failures.
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> releaseAsync() {
+        close();
+        CompletableFuture<Boolean> released = released();
+        if (released.isDone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // Not the client's timer, which stops when the client closes.
+        return released.copy()
+                .completeOnTimeout(false, RELEASE_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRunAsync(() -> {}, lock::runCallback);
     }
 
     /** Completes with false if the client has given up the release of this closed hold, and otherwise with true. */

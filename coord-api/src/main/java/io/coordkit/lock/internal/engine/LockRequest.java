@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #isReceived}.
  */
 final class LockRequest {
-    private static final Duration SILENCE = Duration.ofMillis(750);
+    /** How long the store may take for an answer before it counts as unreachable. */
+    static final Duration SILENCE = Duration.ofMillis(750);
 
     private enum Phase {
         /** The client waits for the store's answer to the request. */

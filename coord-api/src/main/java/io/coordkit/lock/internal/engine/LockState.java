@@ -118,12 +118,23 @@ final class LockState {
         }
         LockRequest current = request;
         String failure = current == null ? null : current.describeFailure();
-        if (current == null || failure == null) {
+        if (current == null) { // still delayed
+            waiters.fail(waiter, "the store has not acknowledged the last release", null);
+        } else if (failure == null) {
             waiters.refuse(waiter, "busy");
         } else {
             waiters.fail(waiter, failure, current.failures().last());
         }
         advance();
+    }
+
+    /** As {@link #timeOut}, but if the store has yet to say whether the lock is busy, the caller gets that answer. */
+    void timeOutAfterAnswer(Waiter waiter) {
+        if (isBusy() || (request != null && request.failures().last() != null)) {
+            timeOut(waiter);
+        } else {
+            waiters.stopWaiting(waiter);
+        }
     }
 
     /**

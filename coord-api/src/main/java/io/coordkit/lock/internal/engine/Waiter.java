@@ -3,7 +3,6 @@ package io.coordkit.lock.internal.engine;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.Mutex;
 import io.coordkit.time.Scheduler.Scheduled;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -14,22 +13,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class Waiter {
     private final long startedAt;
-    private final @Nullable Duration wait;
+    private final boolean mayTakeFirstAnswer;
     private final CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
     private volatile @Nullable Scheduled timer;
     private volatile boolean givenBack;
+    private volatile boolean waits;
 
-    private Waiter(long startedAt, @Nullable Duration wait) {
+    private Waiter(long startedAt, boolean waits, boolean mayTakeFirstAnswer) {
         this.startedAt = startedAt;
-        this.wait = wait;
+        this.waits = waits;
+        this.mayTakeFirstAnswer = mayTakeFirstAnswer;
     }
 
-    static Waiter withWait(long startedAt, Duration wait) {
-        return new Waiter(startedAt, wait);
+    static Waiter withWait(long startedAt) {
+        return new Waiter(startedAt, true, false);
+    }
+
+    /** Returns a call whose wait may end before the store's first answer. It then continues without a wait. */
+    static Waiter withShortWait(long startedAt) {
+        return new Waiter(startedAt, true, true);
     }
 
     static Waiter withoutWait(long startedAt) {
-        return new Waiter(startedAt, null);
+        return new Waiter(startedAt, false, true);
     }
 
     long startedAt() {
@@ -41,7 +47,15 @@ final class Waiter {
      * only one answer from the store.
      */
     boolean waits() {
-        return wait != null;
+        return waits;
+    }
+
+    void stopWaiting() {
+        waits = false;
+    }
+
+    boolean mayTakeFirstAnswer() {
+        return mayTakeFirstAnswer;
     }
 
     /**

@@ -58,6 +58,14 @@ final class WaiterQueue {
         return removed;
     }
 
+    /** Turns a waiter into a call that needs only one answer from the store, unless it has left the queue. */
+    void stopWaiting(Waiter waiter) {
+        if (waiters.contains(waiter)) {
+            waiter.stopWaiting();
+            withoutWait++;
+        }
+    }
+
     /** Tells a removed waiter that it does not get the lock. */
     void refuse(Waiter waiter, String reason) {
         effects.add(to -> waiter.busy());

@@ -123,8 +123,7 @@ class LockStateTest extends LockTransitions {
         LockState inOrder = lock(true);
         var unusedWaiter = releaseAndTryAgain(inOrder);
         LockRequest released = asked.lastRequest();
-        assertThat(inOrder.join(Waiter.withWait(time.nanoTime(), ofSeconds(60))))
-                .isTrue();
+        assertThat(inOrder.join(Waiter.withWait(time.nanoTime()))).isTrue();
         assertThat(carriedOut()).containsExactly("request");
         inOrder.answered(asked.lastRequest(), new Answer.Pending(ofSeconds(9)), null);
         assertThat(carriedOut()).as("sent for a caller that does not wait").containsExactly("request");

@@ -1,6 +1,5 @@
 package io.coordkit.lock.internal.engine;
 
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.LockOptions;
@@ -38,7 +37,7 @@ abstract class LockTransitions {
     }
 
     final Waiter join(LockState lock) {
-        Waiter waiter = Waiter.withWait(time.nanoTime(), ofSeconds(60));
+        Waiter waiter = Waiter.withWait(time.nanoTime());
         assertThat(lock.join(waiter)).isTrue();
         return waiter;
     }

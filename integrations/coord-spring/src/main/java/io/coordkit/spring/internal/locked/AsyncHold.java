@@ -2,6 +2,8 @@ package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
+import io.coordkit.lock.internal.AwaitedRelease;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The lock of work that continues after its method has returned. Thread-safe. */
@@ -50,6 +52,12 @@ final class AsyncHold implements AutoCloseable {
         } catch (IllegalStateException closed) { // the subscriber has cancelled
             return failure;
         }
+    }
+
+    /** Closes the holds. The future completes when the store has freed the lock, or after a second. */
+    CompletableFuture<Void> release() {
+        given.close();
+        return AwaitedRelease.releaseAsync(kept);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,6 +91,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
             own = work.begin(holds);
         } catch (Exception | Error e) {
             work.close();
+            AwaitedRelease.release(given);
             throw e;
         }
         // A future that has already ended was covered by the check at the end of the method.
@@ -98,12 +100,13 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
             Throwable cause =
                     thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
             Throwable failure = checked ? cause : work.lossOr(cause);
-            work.close();
-            if (failure == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(failure);
-            }
+            var unusedRelease = work.release().thenRun(() -> {
+                if (failure == null) {
+                    result.complete(value);
+                } else {
+                    result.completeExceptionally(failure);
+                }
+            });
         });
         return own;
     }

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -55,7 +56,7 @@ final class LockedInterceptor implements MethodInterceptor {
     private @Nullable Object run(LockedCall call) throws Exception {
         Optional<Hold> hold = requests.acquire(call);
         return hold.isPresent()
-                ? holds.run(call, hold.get(), hold.get()::close)
+                ? holds.run(call, hold.get(), () -> AwaitedRelease.release(hold.get()))
                 : call.method().skipped();
     }
 

@@ -99,13 +99,15 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
         private Flux<Object> work(AsyncHold work) {
             Sinks.One<Boolean> lost = Sinks.one();
             work.hold().onLost(() -> lost.tryEmitValue(true));
+            Mono<Object> released = Mono.fromFuture(work::release);
             Flux<Object> locked = Mono.fromCallable(() -> work.begin(holds))
                     .<Object>flatMapMany(toPublisher)
                     .takeUntilOther(lost.asMono())
                     .concatWith(
                             Mono.defer(() -> Mono.justOrEmpty(work.lossOr(null)).flatMap(Mono::error)))
                     .onErrorMap(failure -> Objects.requireNonNull(work.lossOr(failure)))
-                    .doOnTerminate(work::close)
+                    .onErrorResume(failure -> released.then(Mono.error(failure)))
+                    .concatWith(released)
                     .contextWrite(context -> context.put(new Key(holds, call.name()), work.hold()));
             return Flux.from(subscriber -> {
                 try {

@@ -1,0 +1,89 @@
+package io.coordkit.lock;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * A reentrant {@link Lock} with a fencing token. Get one from {@link Mutex#asReentrantLock()}.
+ *
+ * <p>The thread that locks it is its owner. The owner may lock it again without a call to the store, and must unlock it
+ * the same number of times. All objects for one name from one client are the same lock. If only some of them have a
+ * lease, the one that the thread locked first decides whether a lease applies. Conditions are not supported.
+ *
+ * <h2>If the lock is lost</h2>
+ *
+ * The owner cannot enter a lost lock again. That attempt throws a {@link LockLostException}, and so does the last
+ * {@link #unlock}. After that unlock, the thread can get the lock as usual.
+ *
+ * <p>Two common kinds of code never unlock a lost lock. Their thread gets the lock anew from the store, with a greater
+ * token:
+ *
+ * <ul>
+ *   <li>Code that lets a {@linkplain Mutex#withLease lease} end, and later calls {@code tryLock} again.
+ *   <li>Code that unlocks only if {@link #isHeldByCurrentThread}. Once this method or {@link #getHoldCount} has shown
+ *       the loss, all methods that lock ask the store again.
+ * </ul>
+ *
+ * <p>If outer code unlocks the lost lock nevertheless, it still gets the {@code LockLostException}. A client remembers
+ * the last 10,000 of these locks. For an older one, {@code unlock} throws an {@link IllegalMonitorStateException}.
+ *
+ * <p>Thread-safe.
+ */
+public interface FencedLock extends Lock {
+
+    /**
+     * Returns the current thread's hold, for its {@linkplain Hold#token token} or for a fence. The token stays the same
+     * from the first lock to the last unlock. Closing the returned hold does nothing, because only {@link #unlock}
+     * releases the lock. If the lock was lost, the hold reports that.
+     *
+     * @throws IllegalMonitorStateException if the current thread has not locked this lock
+     */
+    Hold hold();
+
+    /**
+     * Returns how many times the current thread has locked this lock without unlocking it, or 0 if the lock was lost.
+     * This method does not call the store.
+     */
+    int getHoldCount();
+
+    /** Returns whether the current thread has locked this lock, and has not lost it. Does not call the store. */
+    default boolean isHeldByCurrentThread() {
+        return getHoldCount() > 0;
+    }
+
+    /**
+     * Acquires the lock, and waits up to 366 days for it, also while the store is unreachable.
+     *
+     * @throws LockLostException if the current thread has locked it before, and has lost it
+     * @throws IllegalMonitorStateException if this is a write lock, and the current thread has only its read lock
+     */
+    @Override
+    void lock();
+
+    /**
+     * Acquires the lock if it is free now, or if the current thread holds it.
+     *
+     * @throws LockUnreachableException if the store did not answer; the lock is not held then
+     * @throws LockLostException if the current thread has locked it before without a lease, and has lost it
+     */
+    @Override
+    boolean tryLock();
+
+    /**
+     * As {@link #tryLock()}, but waits up to {@code time} for a busy lock. The store gets 750 ms for its first answer
+     * even if {@code time} is shorter, so that a short wait can get a free lock.
+     */
+    @Override
+    boolean tryLock(long time, TimeUnit unit) throws InterruptedException;
+
+    /**
+     * Leaves the lock once. The last call releases it, and waits up to a second for the store, so that another process
+     * then finds the lock free. Without an answer, the release continues in the background. An interrupt does not end
+     * the wait, and the thread stays interrupted.
+     *
+     * @throws IllegalMonitorStateException if the current thread has not locked this lock
+     * @throws LockLostException from the last call, if the lock was lost; the call counts nevertheless
+     */
+    @Override
+    void unlock();
+}
