@@ -7,6 +7,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.kafka.internal.KafkaDestinationProvider;
 import io.coordkit.kafka.internal.KafkaRecords;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.server.FreePort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -18,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -52,14 +56,37 @@ class KafkaSettingsTest {
         }
     }
 
+    /** Keeps another producer in a field, as the wrappers of Spring and of tracing libraries do. */
+    private static final class Wrapper extends MockProducer<String, byte[]> {
+        private final Producer<String, byte[]> delegate;
+
+        Wrapper(Producer<String, byte[]> delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public void close() {
+            delegate.close();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"key.serializer", "value.serializer"})
-    void serializerThatWouldEncodeAgain_isRefused_unlessCoordkitOpensTheProducer(String key) {
+    void serializerThatWouldEncodeAgain_isRefusedOnlyIfTheProducerUsesIt(String key) {
         for (Object serializer : List.of(OfAnyObject.class, OfAnyObject.class.getName())) {
             Map<String, Object> settings = Map.of("bootstrap.servers", "127.0.0.1:9092", key, serializer);
-            assertThatThrownBy(() -> KafkaMessages.destination(new MockProducer<>(), settings, "orders"))
-                    .isInstanceOf(ConfigurationException.class)
-                    .hasMessageContainingAll(key, "a second time");
+            Map<String, Object> unconnected = Map.of("bootstrap.servers", "127.0.0.1:" + FreePort.find());
+            try (var wrong = new KafkaProducer<>(
+                            unconnected, new OfAnyObject<String>() {}, new OfAnyObject<byte[]>() {});
+                    var right = new KafkaProducer<>(unconnected, new StringSerializer(), new ByteArraySerializer())) {
+                for (Producer<String, byte[]> producer : List.of(wrong, new Wrapper(new Wrapper(wrong)))) {
+                    assertThatThrownBy(() -> KafkaMessages.destination(producer, settings, "orders"))
+                            .isInstanceOf(ConfigurationException.class)
+                            .hasMessageContainingAll(key, "second time");
+                }
+                KafkaMessages.destination(new Wrapper(right), settings, "orders");
+            }
+            KafkaMessages.destination(new MockProducer<>(), settings, "orders"); // its serializers cannot be seen
             KafkaMessages.destination(settings, KafkaRecords.toTopic("orders"));
         }
         // Spring Boot's default, which an argument of the producer's constructor overrides.

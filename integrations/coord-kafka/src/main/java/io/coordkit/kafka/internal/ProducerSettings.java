@@ -16,15 +16,11 @@ import static org.apache.kafka.clients.producer.ProducerConfig.VALUE_SERIALIZER_
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.Message;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import java.util.Optional;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -42,10 +38,6 @@ final class ProducerSettings {
             KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class,
             VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
 
-    /** Takes any object, but leaves texts and bytes as they are. */
-    private static final String HARMLESS_SERIALIZER =
-            "org.springframework.kafka.support.serializer.StringOrBytesSerializer";
-
     private static final Logger log = LoggerFactory.getLogger(ProducerSettings.class);
 
     private final Map<String, Object> values;
@@ -59,9 +51,7 @@ final class ProducerSettings {
                 + " have ";
         requireDurable();
         try {
-            if (leaseIfOwn == null) {
-                SERIALIZERS.forEach(this::requireUnchangedBytes);
-            } else {
+            if (leaseIfOwn != null) {
                 addDefaults(leaseIfOwn);
                 var unused = new ProducerConfig(values);
             }
@@ -76,25 +66,9 @@ final class ProducerSettings {
 
     /** For a producer that the application has opened. */
     static ProducerSettings ofApplication(Producer<?, ?> producer, Map<?, ?> given, @Nullable String topic) {
-        Map<String, Object> settings = copy(given);
-        Map<String, Object> actual = actualSettings(producer);
-        SERIALIZERS.forEach((key, right) -> {
-            if (right.equals(actual.get(key))) { // an argument of the constructor wins over the settings
-                settings.put(key, right);
-            }
-        });
-        return new ProducerSettings(settings, topic, null);
-    }
-
-    /** Kafka has no method for this. Empty if they cannot be read, as behind a wrapper. */
-    private static Map<String, Object> actualSettings(Producer<?, ?> producer) {
-        try {
-            Field config = KafkaProducer.class.getDeclaredField("producerConfig");
-            config.setAccessible(true);
-            return ((ProducerConfig) config.get(producer)).originals();
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            return Map.of();
-        }
+        ProducerSettings settings = new ProducerSettings(given, topic, null);
+        SERIALIZERS.forEach((key, right) -> settings.requireUnchangedBytes(producer, key, right));
+        return settings;
     }
 
     /** For a producer that Coordkit opens. */
@@ -131,24 +105,28 @@ final class ProducerSettings {
         }
     }
 
-    /**
-     * Refuses a serializer that takes any object. One for a single type is harmless. It either fits, or fails each
-     * record, or the application has passed another one to the producer's constructor.
-     */
-    private void requireUnchangedBytes(String key, Class<?> right) {
-        if (ConfigDef.parseType(key, values.get(key), ConfigDef.Type.CLASS) instanceof Class<?> type
-                && !type.getName().equals(HARMLESS_SERIALIZER)
-                && Stream.of(type.getMethods()).anyMatch(ProducerSettings::serializesAnyObject)) {
-            throw new ConfigurationException(subject + key + "=" + type.getName()
-                    + ", which would encode each message a second time. Set it to " + right.getSimpleName()
+    /** An application that wants a second encoding leaves its serializer out of the settings. */
+    private void requireUnchangedBytes(Producer<?, ?> producer, String key, Class<?> right) {
+        Optional<Class<?>> named = serializer(key).filter(ProducerSerializers::encodesAgain);
+        if (named.isEmpty()) {
+            return;
+        }
+        String fault = subject + key + "=" + named.get().getName() + ", which would encode each message a second time";
+        Optional<Class<?>> inUse = ProducerSerializers.inUse(producer, key);
+        if (inUse.isEmpty()) {
+            log.warn("{}. Make sure that the producer uses a {} instead", fault, right.getSimpleName());
+        } else if (ProducerSerializers.encodesAgain(inUse.get())) {
+            throw new ConfigurationException(fault + ". Set it to " + right.getSimpleName()
                     + ", or pass only the settings to KafkaMessages.destination, with a function");
         }
     }
 
-    private static boolean serializesAnyObject(Method method) {
-        return method.getName().equals("serialize")
-                && !method.isBridge()
-                && List.of(method.getParameterTypes()).equals(List.of(String.class, Object.class));
+    private Optional<Class<?>> serializer(String key) {
+        try {
+            return Optional.ofNullable((Class<?>) ConfigDef.parseType(key, values.get(key), ConfigDef.Type.CLASS));
+        } catch (ConfigException absent) { // so the producer does not use it
+            return Optional.empty();
+        }
     }
 
     private void addDefaults(Duration lease) {
