@@ -52,19 +52,17 @@ public interface TxnAdmin {
      * {@link TxnStatus#note} then keeps the reason and the open branches. Participants that ask later are still told
      * the decision.
      *
-     * <p>This method does not stop the participants. A participant with an open branch still asks for the outcome, and
-     * then confirms or cancels. If you also did that work by hand, it would be done twice. For work by hand, stop and
-     * settle the branch with {@link BranchAdmin} instead, and then call {@link #retry}.
-     *
-     * <p>This method refuses to end a transaction while a TCC participant of this process has an open branch of it. It
-     * cannot make this check for participants in other processes.
+     * <p>A participant with an open branch asks for the outcome, and then confirms or cancels. If you also did that work
+     * by hand, it would be done twice. So this method first stops the open branches of the TCC participants in this
+     * process. They need attention until you settle or retry them with {@link BranchAdmin}. It cannot stop participants
+     * in other processes, so stop their branches yourself before any work by hand.
      *
      * @param commit the outcome that the operator expects: true for a commit, false for an abort
      * @param reason who does this and why, 1 to 300 characters; the log keeps it
      * @throws IllegalStateException if the transaction is decided in the opposite way, because a decision cannot be
-     *     changed. Also if {@code commit} is true and the transaction is not decided, or if a TCC participant of this
-     *     process has an open branch
+     *     changed. Also if {@code commit} is true and the transaction is not decided
      * @throws TxnException if the log did not answer
+     * @throws io.coordkit.CoordException if an open branch could not be stopped; the transaction is not ended then
      */
     TxnStatus force(String gid, boolean commit, String reason);
 

@@ -3,6 +3,7 @@ package io.coordkit.txn.internal;
 import io.coordkit.CoordException;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +15,21 @@ import org.slf4j.LoggerFactory;
 /**
  * The row that a participant has for a branch which has not acknowledged its decision.
  *
- * <p>Ending a transaction by force does not end such a row. The participant asks the log, and runs its confirm or cancel.
- * If an operator has done that work by hand, it then happens twice. So the operator must settle the branch instead.
+ * <p>The participant asks the log, and runs its confirm or cancel, also after the transaction was ended by force. If an
+ * operator has done that work by hand, it would happen twice. So an end by force first stops the branch.
  */
-public record OpenBranch(BranchDetails row, boolean isOutside) {
+public record OpenBranch(BranchDetails row, BranchAdmin admin) {
     private static final Logger log = LoggerFactory.getLogger(OpenBranch.class);
+
+    /** Implemented by each {@link BranchAdmin} of Coordkit. */
+    public interface Stoppable {
+        /**
+         * Stops a branch, also if its confirm or cancel has not arrived yet. Returns false if the branch has ended.
+         *
+         * @param commit the durable decision of its transaction
+         */
+        boolean stopDecided(String id, boolean commit, String reason);
+    }
 
     /** Returns the id by which operators name a branch at its participant, such as {@code order-17/1}. */
     public static String id(String gid, String branch) {
@@ -37,8 +48,7 @@ public record OpenBranch(BranchDetails row, boolean isOutside) {
                 new BranchIdentity("", CoordinatorId.markOf(logIdentity), gid, branch, participant, "", "");
         try {
             return admins.get().stream()
-                    .flatMap(admin ->
-                            admin.show(id(gid, branch)).map(row -> new OpenBranch(row, admin.isOutside())).stream())
+                    .flatMap(admin -> admin.show(id(gid, branch)).map(row -> new OpenBranch(row, admin)).stream())
                     // Only Coordkit creates these details.
                     .filter(open -> !((BranchIdentity.Source) open.row)
                             .identity()
@@ -56,17 +66,34 @@ public record OpenBranch(BranchDetails row, boolean isOutside) {
         return row.state().equals("confirmed") || row.state().equals("cancelled");
     }
 
-    public String showCommand() {
-        return TxnCommands.branch(isOutside, "show", row.id());
+    public boolean isOutside() {
+        return admin.isOutside();
     }
 
-    /** Returns why a transaction with these branches is not ended by force. The text follows the transaction's name. */
-    public static String refusal(List<OpenBranch> open, boolean commit) {
-        String names = open.stream()
+    public String showCommand() {
+        return TxnCommands.branch(isOutside(), "show", row.id());
+    }
+
+    /**
+     * Stops those of the branches that have not ended.
+     *
+     * @return the sentences to append to a message for the operator; empty if all have ended
+     * @throws CoordException if one cannot be stopped. The transaction must then not be ended
+     */
+    public static String stopAll(List<OpenBranch> branches, boolean commit, String reason) {
+        List<OpenBranch> stopped = new ArrayList<>();
+        for (OpenBranch each : branches) {
+            if (!each.hasEnded() && ((Stoppable) each.admin).stopDecided(each.row.id(), commit, reason)) {
+                stopped.add(each);
+            }
+        }
+        String names = stopped.stream()
                 .map(branch -> branch.row.id() + " (" + branch.row.participant() + ")")
                 .collect(Collectors.joining(", "));
-        return "was not ended, because these branches can still " + (commit ? "confirm" : "cancel") + " themselves: "
-                + names + ". Work by hand would then happen twice. Stop and settle each branch, and then retry the"
-                + " transaction. Begin with: " + open.get(0).showCommand();
+        return stopped.isEmpty()
+                ? ""
+                : ". These branches are stopped, so that work by hand does not happen twice: " + names
+                        + ". Check and settle each one. Begin with: "
+                        + stopped.get(0).showCommand();
     }
 }

@@ -78,9 +78,9 @@ final class TxnCommand {
             name = "force",
             description = {
                 "End a transaction by hand, without waiting for its participants.",
-                "This changes neither a decision nor your data. A participant that still has an open branch confirms or"
-                        + " cancels it by itself. So before any work by hand, stop and settle the branches that txn show"
-                        + " names. If coordctl can see such a branch, it refuses.",
+                "This changes neither a decision nor your data. It stops the open TCC branches that coordctl can see, and"
+                        + " you settle them afterwards. Any other open branch still confirms or cancels itself, so stop it"
+                        + " before any work by hand. txn show names the branches.",
                 "With --abort, a gid that is not in the log is aborted, so that it cannot commit any more."
             })
     static final class Force implements Subcommand {

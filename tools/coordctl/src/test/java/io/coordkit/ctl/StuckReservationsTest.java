@@ -100,10 +100,6 @@ class StuckReservationsTest extends BranchCases {
         assertThat(ctl("txn show order").out())
                 .contains("will still confirm itself", "coordctl reservation show order/1")
                 .doesNotContain("txn force");
-        assertThat(ctl("txn force order --commit --reason x")
-                        .expect(ExitCode.FAILED)
-                        .err())
-                .contains("Stop and settle", "coordctl reservation show order/1");
         assertThat(ctl("reservation show order/1 --data").out()).contains("request (1 bytes):\n  | a\n");
 
         Ctl shown = stopped();
@@ -111,6 +107,17 @@ class StuckReservationsTest extends BranchCases {
         byHand(take(CONFIRM), put(CONFIRM));
 
         assertEnds(kit, follow(shown, "done exactly once"), CONFIRM);
+    }
+
+    @Test
+    void aForcedConfirm_isStopped_andSettledAfterTheWorkByHand() throws Exception {
+        Coordkit kit = stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
+
+        Ctl shown = follow(ctl("txn force order --commit --reason x").expect(ExitCode.DONE), "are stopped");
+        byHand(take(CONFIRM), put(CONFIRM));
+        follow(shown, "done exactly once");
+
+        assertEnded(kit, CONFIRM);
     }
 
     @ParameterizedTest
@@ -186,7 +193,7 @@ class StuckReservationsTest extends BranchCases {
                 "--uri=" + pool.getJdbcUrl(),
                 "--set=coordkit.two-phase.log=app:database");
 
-        assertThat(forced.expect(ExitCode.FAILED).err()).contains("Stop and settle");
+        assertThat(forced.expect(ExitCode.DONE).out()).contains("are stopped", "order/1");
     }
 
     @ParameterizedTest

@@ -46,6 +46,15 @@ record NotesTable(TccGuardColumns layout) {
                 : change + now + ", payload = NULL, due_ms = NULL";
     }
 
+    /** Gives a locked branch the decision of its log. The caller then stores the notes. */
+    void noteDecision(Statements sql, StoredBranch branch, State decision) throws SQLException {
+        branch.notes().decision = decision;
+        if (layout.isOutside()) {
+            set(sql, branch.key(), "decision = ?", decision.code);
+            storeKeyTime(sql, branch.key(), branch.now());
+        }
+    }
+
     /** Stores that a try has succeeded, as an operator says. */
     void storeSuccess(Statements sql, BranchKey key, Optional<Payload> result) throws SQLException {
         if (layout.isOutside()) {

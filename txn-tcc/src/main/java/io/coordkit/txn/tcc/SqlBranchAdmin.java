@@ -15,6 +15,7 @@ import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.core.internal.SettledResults;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
@@ -29,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
-final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues {
+final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues, OpenBranch.Stoppable {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
@@ -154,6 +155,27 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
             require(branch.canStop(), branch, "has no call that is being repeated");
             branch.notes().stopFor(Stop.OPERATOR);
             return State.TRY_IN_DOUBT;
+        });
+    }
+
+    @Override
+    public boolean stopDecided(String id, boolean commit, String reason) {
+        BranchKey key = BranchKey.parse(id);
+        requireNotes();
+        String event =
+                "stopped, because its transaction was ended by hand: " + LogText.line(SecretMasking.hide(reason));
+        return rows.change(key, sql -> {
+            StoredBranch branch = table.lock(sql, key).orElse(null);
+            if (branch == null || (branch.stored() != State.TRIED && !branch.canStop())) {
+                return branch != null && branch.stored().isStopped();
+            }
+            if (branch.end().isEmpty()) { // otherwise the operator would settle the try
+                table.noteDecision(sql, branch, commit ? State.CONFIRMED : State.CANCELLED);
+            }
+            branch.notes().stopFor(Stop.OPERATOR);
+            branch.notes().record(branch.now(), event);
+            table.store(sql, key, State.TRY_IN_DOUBT, branch.notes());
+            return true;
         });
     }
 

@@ -23,7 +23,7 @@ public final class TransactionSection implements Section, StoredValues {
     public static final String FORCE_ABORT = "force-abort";
 
     private static final String FORCE_EFFECT =
-            "The coordinator makes no more calls, and no data is changed. This does not stop a participant from carrying out the decision.";
+            "The coordinator makes no more calls, and no data is changed. Open branches that can be seen from here are stopped. All others may still carry out the decision.";
 
     private final TxnLogs logs;
     private final TxnActions actions;

@@ -114,12 +114,12 @@ record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
             return refused(found, "was not changed");
         }
         TxnBranches branches = branches(found);
-        if (!branches.toSettle().isEmpty()) {
-            return result(Kind.REFUSED, gid, OpenBranch.refusal(branches.toSettle(), commit));
-        }
+        String stopped = OpenBranch.stopAll(branches.visibleRows(), commit, signature);
         String open = open(found);
         if (!found.operatorView().log().finish(entry, StuckNote.ENDED_BY_HAND + signature + "; open: " + open)) {
-            return changed(gid);
+            return stopped.isEmpty()
+                    ? changed(gid)
+                    : result(Kind.CHANGED, gid, "has changed meanwhile, and was not ended" + stopped);
         }
         found.operatorView().owners().forEach(owner -> owner.stop(gid));
         log.warn("Transaction {}: ended by hand, {}; open: {}", gid, signature, LogText.line(open));
@@ -127,7 +127,7 @@ record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
         return result(
                 Kind.DONE,
                 gid,
-                "is ended by hand as " + (commit ? "committed" : "aborted") + ". No data was changed"
+                "is ended by hand as " + (commit ? "committed" : "aborted") + ". No data was changed" + stopped
                         + (warning.isEmpty() ? "" : ". " + warning + ". See: " + TxnCommands.show(gid)));
     }
 

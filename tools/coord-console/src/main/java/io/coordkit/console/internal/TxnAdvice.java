@@ -48,8 +48,8 @@ final class TxnAdvice {
             advice.add(force(
                     Role.OTHER,
                     "last resort",
-                    "Only if the participant is lost for ever, end the transaction, and do the work by hand. "
-                            + stillOpen()));
+                    "Only if the participant is lost for ever, end the transaction, and do the work by hand"
+                            + (stillOpen().isEmpty() ? "" : ". " + stillOpen())));
         }
         return advice;
     }
@@ -182,9 +182,10 @@ final class TxnAdvice {
                         BranchSection.name(open.isOutside()), open.row().id()));
     }
 
-    /** Returns the warning that belongs to an end by force; empty if all branches have ended. */
+    /** Returns the warning that belongs to an end by force; empty if that stops all open branches. */
     String stillOpen() {
         String names = branches.unended().stream()
+                .filter(each -> each.row().isEmpty())
                 .map(each -> TxnViews.label(each.branch()))
                 .collect(Collectors.joining(", "));
         return names.isEmpty()

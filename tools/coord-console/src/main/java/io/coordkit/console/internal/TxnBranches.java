@@ -52,13 +52,18 @@ record TxnBranches(TxnEntry entry, List<Waiting> waiting, boolean isInApplicatio
         return waiting.stream().filter(each -> !each.hasEnded()).toList();
     }
 
+    /** Returns the rows that an end by force stops. */
+    List<OpenBranch> visibleRows() {
+        return unended().stream().flatMap(each -> each.row().stream()).toList();
+    }
+
     /**
-     * Returns the rows that forbid an end by force. A row that no confirm or cancel has reached cannot be settled. If its
-     * participant runs in another process, that participant may be lost for ever, and force is the only way out.
+     * Returns the rows for which the advice is to settle, and not to force. A row that no confirm or cancel has reached
+     * cannot be settled. If its participant runs in another process, that participant may be lost for ever, and force is
+     * the only way out.
      */
     List<OpenBranch> toSettle() {
-        return unended().stream()
-                .flatMap(each -> each.row().stream())
+        return visibleRows().stream()
                 .filter(open -> isInApplication || open.row().call().isPresent())
                 .toList();
     }

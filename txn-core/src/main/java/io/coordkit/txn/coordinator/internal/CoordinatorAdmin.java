@@ -132,9 +132,14 @@ final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, Branch
             List<BranchProgress> waiting = phases.progress(entry).stream()
                     .filter(branch -> !branch.acknowledged())
                     .toList();
-            requireSettled(entry, waiting);
+            String stopped = OpenBranch.stopAll(rowsOf(entry, waiting), commit, reason);
             String open = waiting.stream().map(BranchProgress::toString).collect(Collectors.joining("; "));
-            log.warn("Transaction {}: ended by hand, {}; open: {}", gid, LogText.line(reason), LogText.line(open));
+            log.warn(
+                    "Transaction {}: ended by hand, {}; open: {}{}",
+                    gid,
+                    LogText.line(reason),
+                    LogText.line(open),
+                    stopped);
             runtime.log().finishByHand(gid, StuckNote.ENDED_BY_HAND + reason + "; open: " + open);
             phases.stop(gid);
         }
@@ -142,18 +147,13 @@ final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, Branch
     }
 
     /** Only the participants of this process can be seen. */
-    private void requireSettled(TxnRecord entry, List<BranchProgress> waiting) {
-        List<OpenBranch> open = waiting.stream()
+    private List<OpenBranch> rowsOf(TxnRecord entry, List<BranchProgress> waiting) {
+        return waiting.stream()
                 .map(BranchProgress::details)
                 .flatMap(
                         branch -> OpenBranch.find(
                                 this::branchAdmins, entry.gid(), branch.id(), branch.participant(), runtime.identity())
                                 .stream())
-                .filter(branch -> !branch.hasEnded())
                 .toList();
-        if (!open.isEmpty()) {
-            throw new IllegalStateException("Transaction '" + entry.gid() + "' "
-                    + OpenBranch.refusal(open, entry.state().isCommit()));
-        }
     }
 }

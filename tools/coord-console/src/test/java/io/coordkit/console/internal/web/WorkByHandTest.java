@@ -1,7 +1,6 @@
 package io.coordkit.console.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.coordkit.console.CoordConsole;
 import io.coordkit.console.internal.ApplicationIdentity;
@@ -59,9 +58,6 @@ class WorkByHandTest extends ByVisibleWords {
     @Test
     void confirmByHand_sellsOneRoom() throws Exception {
         hotel.book();
-        assertThatIllegalStateException()
-                .isThrownBy(() -> hotel.kit.tcc().admin().force("booking-1", true, "by hand"))
-                .withMessageContainingAll("booking-1/2 (rooms)", "settle");
         openItem("booking-1");
         see("Participant 'rooms' has not acknowledged the decision.");
         see("violates check constraint \"rate_is_known\"");
