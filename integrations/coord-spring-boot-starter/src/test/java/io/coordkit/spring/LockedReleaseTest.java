@@ -1,0 +1,94 @@
+package io.coordkit.spring;
+
+import static io.coordkit.spring.LockedApplication.MAX_WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.LockRuntime;
+import io.coordkit.lock.Locks;
+import io.coordkit.lock.memory.MemoryLocks;
+import io.coordkit.lock.spi.Candidacy;
+import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.observe.CoordObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.context.annotation.Bean;
+import reactor.core.publisher.Mono;
+
+/** A {@link Locked} call waits for the store to free its lock, but for a second at most. */
+class LockedReleaseTest {
+    private static final CompletableFuture<Void> ACKNOWLEDGED = new CompletableFuture<>();
+    private static final LockedApplication application =
+            new LockedApplication(List.of(), Orders.class, SilentStore.class);
+
+    @AfterAll
+    static void stop() {
+        ACKNOWLEDGED.complete(null);
+        application.close();
+    }
+
+    /** Acknowledges no release until the tests have ended. */
+    static class SilentStore {
+        @Bean
+        LockClient locks() {
+            LockBackend backend = (LockBackend) silent(MemoryLocks.create().backend(), LockBackend.class);
+            return Locks.on(backend, LockOptions.DEFAULTS, LockRuntime.standard(CoordObserver.NONE));
+        }
+
+        private static Object silent(Object target, Class<?> type) {
+            ProxyFactory proxy = new ProxyFactory(type, (MethodInterceptor) call -> {
+                Object result = call.proceed();
+                if (result instanceof Candidacy request) {
+                    return silent(request, Candidacy.class);
+                }
+                return call.getMethod().getName().equals("abandon") ? ACKNOWLEDGED : result;
+            });
+            proxy.setTarget(target);
+            return proxy.getProxy();
+        }
+    }
+
+    static class Orders {
+        @Locked("plain")
+        public String plain() {
+            return "placed";
+        }
+
+        @Locked("future")
+        public CompletableFuture<String> future() {
+            return CompletableFuture.completedFuture("placed");
+        }
+
+        @Locked("#{#name}")
+        public Mono<String> mono(String name, Mono<String> result) {
+            return result;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "future", "mono", "failing mono"})
+    void withoutAnAnswerToTheRelease_theResultComesAfterASecond(String kind) {
+        Orders orders = application.bean(Orders.class);
+        Mono<String> placed = Mono.just("placed");
+        Mono<String> failing = Mono.error(new IllegalStateException("sold out"));
+        long start = System.nanoTime();
+        switch (kind) {
+            case "plain" -> assertThat(orders.plain()).isEqualTo("placed");
+            case "future" ->
+                assertThat(orders.future()).succeedsWithin(MAX_WAIT).isEqualTo("placed");
+            case "mono" -> assertThat(orders.mono(kind, placed).block(MAX_WAIT)).isEqualTo("placed");
+            default ->
+                assertThatThrownBy(() -> orders.mono(kind, failing).block(MAX_WAIT))
+                        .hasMessage("sold out");
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(5));
+    }
+}
