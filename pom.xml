@@ -69,6 +69,7 @@
     <agroal.version>3.0.1</agroal.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <atomikos.version>6.0.0</atomikos.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <caffeine.version>3.2.4</caffeine.version>
     <checker-qual.version>3.55.1</checker-qual.version>
@@ -78,6 +79,7 @@
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <druid.version>1.2.27</druid.version>
+    <dynamic-datasource.version>4.5.0</dynamic-datasource.version>
     <embedded-redis.version>0.9.1</embedded-redis.version>
     <error-prone.version>2.42.0</error-prone.version>
     <fastcsv.version>4.4.0</fastcsv.version>

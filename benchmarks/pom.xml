@@ -14,7 +14,6 @@
   <description>Benchmarks of Coordkit and comparable libraries</description>
 
   <properties>
-    <atomikos.version>6.0.0</atomikos.version>
     <compatibility.skip>true</compatibility.skip>
     <module.name>io.coordkit.benchmarks</module.name>
     <!-- That of Spring Data Redis. -->

@@ -300,6 +300,7 @@
           <testExcludes>
             <!-- These tests do not depend on the version of Spring Boot. -->
             <testExclude>io/coordkit/servers/**</testExclude>
+            <testExclude>io/coordkit/runner/ForeignTransactionsTest.java</testExclude>
             <testExclude>io/coordkit/runner/JtaTest.java</testExclude>
             <testExclude>io/coordkit/tenants/KitHookTest.java</testExclude>
           </testExcludes>

@@ -143,7 +143,7 @@ public interface ApplicationFramework {
         /** Does all the rest on a lent connection, without a transaction of the framework. */
         void runAndCommit() throws SQLException;
 
-        /** Whether the pool is exhausted, so that only {@link #onLentConnection} would get a connection now. */
+        /** Whether only {@link #onLentConnection} would get a free connection now, as on an exhausted pool. */
         boolean needsSpareConnection() throws SQLException;
 
         /** Whether Coordkit has opened the transaction's pool from a URL. */
@@ -161,7 +161,7 @@ public interface ApplicationFramework {
 
     /** The suspended transactions and sessions of a thread. */
     interface Suspension extends AutoCloseable {
-        /** False if the data source may still return the connection of a transaction that the framework does not know. */
+        /** Whether the framework manages the data source, so that only a wrapper can have another transaction there. */
         default boolean isComplete() {
             return false;
         }

@@ -1,7 +1,10 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +44,7 @@ public final class CallerConnections {
     private final ApplicationFramework.Suspension caller;
     private final boolean hasHook;
     private final CallerDeadline deadline;
+    private @Nullable Boolean wrapperHasTransaction;
 
     /** The call has not begun, because its writes would go to the wrong tables. */
     public static final class WrongTables extends IllegalStateException {
@@ -96,10 +101,37 @@ public final class CallerConnections {
         return executor.once(connections.isBarePool() ? executor::open : this::openBehindWrapper, work);
     }
 
-    /** Whether the pool is exhausted, and the spare connection can replace one that is prepared for the caller. */
+    /**
+     * Whether the framework should not borrow a connection itself. Either the pool is exhausted, and the spare
+     * connection can replace one that is prepared for the caller. Or it would get that of the wrapper's transaction.
+     */
     public boolean needsSpareConnection() throws SQLException {
         relievePool();
-        return !hasHook && isOnlySpareLeft() && executor.once(spareFits());
+        return (!hasHook && isOnlySpareLeft() && executor.once(spareFits())) || isInTransactionOfWrapper();
+    }
+
+    /** Call this before the framework borrows a connection itself. */
+    public void requireNoTransactionOfWrapper() throws SQLException {
+        if (isInTransactionOfWrapper()) {
+            throw new WrongTables("the data source has an open transaction of its own, whose rollback would erase them."
+                    + " Call run outside of that transaction");
+        }
+    }
+
+    /** Asks on a connection of its own, because the check would end a transaction that the framework has begun. */
+    private boolean isInTransactionOfWrapper() throws SQLException {
+        if (connections.isBarePool() || !caller.isComplete()) {
+            return false;
+        }
+        if (wrapperHasTransaction == null) {
+            ConnectionLoan probe = connections.fromSource();
+            try {
+                wrapperHasTransaction = !isFree(probe);
+            } finally {
+                probe.close();
+            }
+        }
+        return wrapperHasTransaction;
     }
 
     private void relievePool() {
@@ -181,7 +213,7 @@ public final class CallerConnections {
         boolean isFree;
         Optional<Target> wanted;
         try {
-            isFree = caller.isComplete() || prepared.connection().getAutoCommit();
+            isFree = isFree(prepared);
             wanted = isFree || hasHook ? Optional.empty() : targetOf(prepared);
         } catch (SQLException | RuntimeException e) {
             prepared.close();
@@ -200,6 +232,35 @@ public final class CallerConnections {
         return apart.orElseThrow(() -> new WrongTables(
                 "the data source may prepare its connections for the caller, and this one may belong to an open"
                         + " transaction. Call run outside of a transaction, with a pool in auto-commit mode"));
+    }
+
+    /**
+     * Whether the connection belongs to no transaction of the caller. A wrapper may have a transaction of its own, which
+     * the framework does not know. It then ignores or refuses all calls that would end it, so auto-commit stays off.
+     */
+    private boolean isFree(ConnectionLoan prepared) throws SQLException {
+        Connection connection = prepared.connection();
+        if (connection.getAutoCommit()) {
+            return true;
+        }
+        if (!caller.isComplete()) {
+            return false;
+        }
+        connection.setNetworkTimeout(Runnable::run, limits.millis(prepared.networkTimeout()));
+        boolean obeys;
+        try {
+            Dialect.of(connection).endAbandonedTransaction(connection);
+            connection.setAutoCommit(true);
+            obeys = connection.getAutoCommit();
+            connection.setAutoCommit(false);
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
+                throw e;
+            }
+            obeys = false;
+        }
+        connection.setNetworkTimeout(Runnable::run, prepared.networkTimeout());
+        return obeys;
     }
 
     /** Empty if the connection's last user has left a failed transaction. */

@@ -31,7 +31,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     private final Thread starter = Thread.currentThread();
     private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
     private volatile @Nullable List<ManagedTransactions> found;
-    private volatile @Nullable List<DataSource> sources;
+    private final Map<Class<?>, List<Object>> singletons = new ConcurrentHashMap<>();
 
     /** Creates no bean, because a manager may need beans that need Coordkit, such as the listeners of entities. */
     public ApplicationManagers(ConfigurableListableBeanFactory beans, ApplicationWork work) {
@@ -86,28 +86,25 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
         return work.hasAllBeans() ? of(source).isPresent() : isBean(source);
     }
 
-    /** The {@code DataSource} beans of all applications. */
-    static Stream<DataSource> sourcesOfAllApplications() {
-        return RUNNING.stream().flatMap(application -> application.sources().stream());
+    /** The existing beans of this type in all applications. */
+    static <T> Stream<T> beansOfAllApplications(Class<T> type) {
+        return RUNNING.stream().flatMap(application -> application.singletons(type));
     }
 
     private boolean isBean(DataSource source) {
-        return sources().stream().anyMatch(other -> DataSourceKeys.haveSamePool(source, other));
+        return singletons(DataSource.class).anyMatch(other -> DataSourceKeys.haveSamePool(source, other));
     }
 
-    private List<DataSource> sources() {
-        List<DataSource> known = sources;
+    private <T> Stream<T> singletons(Class<T> type) {
+        List<Object> known = singletons.get(type);
         if (known == null) {
             boolean isComplete = work.hasAllBeans();
-            known = work.singletons().stream()
-                    .filter(DataSource.class::isInstance)
-                    .map(DataSource.class::cast)
-                    .toList();
+            known = work.singletons().stream().filter(type::isInstance).toList();
             if (isComplete) {
-                sources = known;
+                singletons.put(type, known);
             }
         }
-        return known;
+        return known.stream().map(type::cast);
     }
 
     private Optional<ManagedTransactions> of(DataSource source) {

@@ -53,7 +53,7 @@ final class OtherDataSource extends ConnectionHolder {
 
     /** Watches each bean for which nothing is bound yet. */
     static void watchAll(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
-        ApplicationManagers.sourcesOfAllApplications()
+        ApplicationManagers.beansOfAllApplications(DataSource.class)
                 .map(DataSourceKeys::of)
                 .filter(source -> !(source instanceof ScopedObject) && bound(source) == null)
                 .forEach(source -> {

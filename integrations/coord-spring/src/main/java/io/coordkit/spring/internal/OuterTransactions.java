@@ -12,15 +12,20 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * The transactions that a thread already has when Coordkit begins one. They pause meanwhile. Spring would let the work
  * join one of another database, which can roll back after Coordkit's row has committed. Not thread-safe.
  */
 final class OuterTransactions implements AutoCloseable {
+    private static final boolean HAS_JTA =
+            ClassUtils.isPresent("jakarta.transaction.TransactionManager", OuterTransactions.class.getClassLoader());
+
     private final boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();
     private final List<TransactionSynchronization> callbacks =
             isSynchronized ? TransactionSynchronizationManager.getSynchronizations() : List.of();
@@ -61,6 +66,7 @@ final class OuterTransactions implements AutoCloseable {
     static ApplicationFramework.Suspension suspendAll(DataSource source, Optional<ManagedTransactions> manager) {
         OuterTransactions outer = new OuterTransactions(false);
         outer.suspend();
+        outer.suspendJta();
         Collection<Object> bound = outer.hidden.hideAll();
         return new ApplicationFramework.Suspension() {
             /** Without a manager of JDBC or JPA, JTA or another library may have a transaction on the data source. */
@@ -115,6 +121,18 @@ final class OuterTransactions implements AutoCloseable {
         }
     }
 
+    private void suspendJta() {
+        try {
+            if (HAS_JTA) {
+                ApplicationManagers.beansOfAllApplications(PlatformTransactionManager.class)
+                        .forEach(manager -> JtaTransactions.suspend(manager, hidden));
+            }
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
     /** Coordkit's own callback would refuse to pause. But {@code inTransaction} is meant to commit on its own. */
     private Stream<TransactionSynchronization> ofApplication() {
         return callbacks.stream().filter(each -> !(each instanceof TransactionBoundary));
@@ -153,7 +171,14 @@ final class OuterTransactions implements AutoCloseable {
 
     @Override
     public void close() {
-        hidden.close();
+        try {
+            hidden.close();
+        } finally {
+            resume();
+        }
+    }
+
+    private void resume() {
         TransactionSynchronizationManager.clear();
         TransactionSynchronizationManager.setActualTransactionActive(isActive);
         TransactionSynchronizationManager.setCurrentTransactionReadOnly(isReadOnly);

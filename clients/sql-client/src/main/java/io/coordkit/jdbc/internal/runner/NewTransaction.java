@@ -82,6 +82,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public void onFrameworkConnection(Statements.Call<?> transaction) throws SQLException {
+        if (caller != null) {
+            caller.requireNoTransactionOfWrapper();
+        }
         if (work.shortcut().isEmpty() || !runner.executor.once(this::takesShortcut)) {
             untilEnded(transaction);
         }

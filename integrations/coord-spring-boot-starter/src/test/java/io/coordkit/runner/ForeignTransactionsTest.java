@@ -1,0 +1,131 @@
+package io.coordkit.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.atomikos.icatch.jta.UserTransactionManager;
+import com.atomikos.jdbc.AtomikosDataSourceBean;
+import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
+import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
+import io.coordkit.outbox.Inbox;
+import io.coordkit.sagas.SmallApplication;
+import io.coordkit.testkit.server.CoordkitServers;
+import io.coordkit.txn.Tcc;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.xa.PGXADataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Own writes stay apart from a transaction of the caller that is not among Spring's resources. */
+@CoordkitServers
+class ForeignTransactionsTest {
+
+    /** Returns the failure, or null if the order has committed. */
+    private static @Nullable Throwable order(Tcc tcc, String gid, Inbox.Action writes) {
+        return catchThrowable(() -> tcc.begin(gid)
+                .timeout(Shop.PATIENCE)
+                .run(tx -> "order", (connection, order) -> writes.run(connection))
+                .orElseThrow());
+    }
+
+    private static DataSource dynamic(DataSource pool) {
+        DynamicRoutingDataSource source = new DynamicRoutingDataSource(List.of());
+        source.addDataSource("master", pool);
+        return source;
+    }
+
+    private static List<String> changed(JdbcTemplate database) {
+        return database.query("SELECT id FROM account WHERE effects > 0", (row, number) -> row.getString(1));
+    }
+
+    /** {@code @DSTransactional} makes the same calls to {@link LocalTxUtil}. */
+    @ParameterizedTest
+    @CsvSource({"JDBC, POSTGRESQL", "JDBC, MARIADB", "JPA, POSTGRESQL", "JPA_PREPARED, POSTGRESQL"})
+    void rollbackOfAWrappersTransaction_erasesOnlyTheCallersWrites(Stack stack, Server server) throws Exception {
+        try (Shop shop =
+                new Shop(stack, server, server.create(), "", Map.of(), ForeignTransactionsTest::dynamic, any -> {})) {
+            Tcc tcc = shop.kit.tcc();
+            JdbcTemplate jdbc = new JdbcTemplate(shop.source);
+            String plain = shop.account();
+            String managed = shop.account();
+            Throwable failure;
+            String transaction = LocalTxUtil.startTransaction();
+            try {
+                jdbc.update(Shop.update(shop.account()));
+                assertThat(order(tcc, plain, connection -> jdbc.update(Shop.update(plain))))
+                        .isNull();
+                failure = order(tcc, managed, connection -> shop.change(connection, managed));
+            } finally {
+                LocalTxUtil.rollback(transaction);
+            }
+
+            assertThat(tcc.outcome(plain).map(status -> status.state().isCommit()))
+                    .contains(true);
+            if (stack.hasOwnConnection()) { // the manager could only get the wrapper's connection
+                assertThat(failure).hasStackTraceContaining("Call run outside of that transaction");
+                assertThat(tcc.outcome(managed).map(status -> status.state().isCommit()))
+                        .contains(false);
+                assertThat(changed(shop.outside)).containsExactly(plain);
+            } else {
+                assertThat(failure).isNull();
+                assertThat(changed(shop.outside)).containsExactlyInAnyOrder(plain, managed);
+            }
+        }
+    }
+
+    @Test
+    void jtaTransactionOfSpring_isSuspendedAndResumed(@TempDir Path folder) throws Exception {
+        System.setProperty("com.atomikos.icatch.log_base_dir", folder.toString());
+        System.setProperty("com.atomikos.icatch.tm_unique_name", "shop");
+        PGXADataSource database = new PGXADataSource();
+        database.setUrl(Server.POSTGRESQL.create());
+        AtomikosDataSourceBean pool = new AtomikosDataSourceBean();
+        pool.setUniqueResourceName("shop");
+        pool.setXaDataSource(database);
+        pool.setMaxPoolSize(10);
+        pool.setLocalTransactionMode(true);
+        UserTransactionManager atomikos = new UserTransactionManager();
+        atomikos.init();
+        try (var context = SmallApplication.with(Shop.Listeners.class, "coordkit.tcc.log=app:database")) {
+            context.registerBean(DataSource.class, () -> pool);
+            context.registerBean(JtaTransactionManager.class, () -> new JtaTransactionManager(atomikos, atomikos));
+            context.refresh();
+            JdbcTemplate jdbc = new JdbcTemplate(pool);
+            TransactionTemplate caller = new TransactionTemplate(context.getBean(JtaTransactionManager.class));
+            caller.setTimeout((int) Shop.PATIENCE.toSeconds());
+            String insert = "INSERT INTO account VALUES (?, 1)";
+
+            for (String end : List.of("commit", "rollback")) {
+                caller.executeWithoutResult(status -> {
+                    jdbc.update(insert, "before " + end);
+                    Inbox.Action writes = connection -> {
+                        assertThat(catchThrowable(() ->
+                                        assertThat(atomikos.getTransaction()).isNull()))
+                                .isNull();
+                        jdbc.update(insert, "order " + end);
+                    };
+                    assertThat(order(context.getBean(Tcc.class), end, writes)).isNull();
+                    jdbc.update(insert, "after " + end);
+                    if (end.equals("rollback")) {
+                        status.setRollbackOnly();
+                    }
+                });
+            }
+
+            assertThat(changed(jdbc))
+                    .containsExactlyInAnyOrder("before commit", "order commit", "after commit", "order rollback");
+        } finally {
+            pool.close();
+            atomikos.close();
+        }
+    }
+}
