@@ -14,6 +14,7 @@ import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
+import io.coordkit.txn.internal.TransportProvider;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -211,6 +212,13 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     @Override
     public List<StoreUse> openStores() {
         return parts.stores();
+    }
+
+    /** Internal: tells {@code GrpcServices} what the kit serves. Applications should not call this method. */
+    public TransportProvider.Served forOwnServer() {
+        return parts.forOwnServer()
+                .orElseThrow(() -> new IllegalStateException(
+                        "This Coordkit has no services for your server: open it with Coordkit.on(...).useOwnServer()"));
     }
 
     /**

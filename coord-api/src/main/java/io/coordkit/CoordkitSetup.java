@@ -1,6 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.internal.assembly.Assembly;
+import io.coordkit.internal.assembly.DeclaredLocks;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.observe.CoordObserver;
@@ -13,8 +14,11 @@ import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.TxnNames;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +84,25 @@ public final class CoordkitSetup {
      */
     public CoordkitSetup participant(ParticipantType<?, ?> type, String url, ServiceAccess access) {
         unopened().addRemote(type.name(), new ServiceDescription.Remote(url, access.shared));
+        return this;
+    }
+
+    /**
+     * Makes each try of a participant run under {@linkplain Coordkit#locks locks}, such as one lock for each product of
+     * an order. A try gets all its locks or none. They are acquired before its database transaction, and released after
+     * it. The try gets a lock by {@code step.hold(name)}, for a fence. Confirm and cancel run without locks.
+     *
+     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the store of the locks does
+     * not answer, the coordinator repeats the try. The locks open in {@link #open}, which also checks the arguments.
+     *
+     * @param type the same object that you pass to {@code participant} or {@code serve}, together with {@code TccSteps}
+     * @param wait how long a try waits for all its locks; zero to 366 days
+     * @param names returns the names of the locks for a request, or none. It may throw a
+     *     {@link io.coordkit.txn.RefusedException}
+     */
+    public <Q> CoordkitSetup locking(
+            ParticipantType<Q, ?> type, Duration wait, Function<? super Q, ? extends Collection<String>> names) {
+        unopened().addLocking(new DeclaredLocks<>(type, wait, names));
         return this;
     }
 
@@ -211,6 +234,15 @@ public final class CoordkitSetup {
         unopened()
                 .listen(new TransportProvider.Listening(
                         address, access, new TransportProvider.Tls(certificate, key, clientCa)));
+        return this;
+    }
+
+    /**
+     * Declares that the application's own gRPC server takes the calls of other services. Call this method instead of
+     * {@link #listen}. After {@link #open}, add {@code GrpcServices.of(kit, access)} to that server.
+     */
+    public CoordkitSetup useOwnServer() {
+        unopened().usesOwnServer = true;
         return this;
     }
 

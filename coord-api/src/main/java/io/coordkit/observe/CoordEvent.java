@@ -103,6 +103,7 @@ public interface CoordEvent {
     /**
      * A participant has answered a call for its branch of a transaction, or the call has failed. Usual operations are
      * {@code TRY}, {@code CONFIRM} and {@code CANCEL}. In a two-phase commit they mean prepare, commit and roll back.
+     * The result is {@code done} after a success. Otherwise it describes the refusal or the failure.
      */
     record TxnBranchCalled(String gid, String branch, String operation, int attempt, String result)
             implements CoordEvent {}

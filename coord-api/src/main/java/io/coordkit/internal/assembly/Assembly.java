@@ -11,6 +11,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.Sagas;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.internal.NamedLogs;
+import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
@@ -75,9 +76,11 @@ public final class Assembly {
     public void start() {
         try {
             Map<String, InquiryEndpoint> logs = ownLogs();
-            participants.open(logs);
+            participants.open(logs, () -> open(PartKey.LOCKS));
             List<PartKey<?>> described = opener.described();
-            described.forEach(key -> prepared.put(key, opener.prepare(key)));
+            described.stream()
+                    .filter(key -> !opened.containsKey(key))
+                    .forEach(key -> prepared.put(key, opener.prepare(key)));
             server.start(participants, logs);
             // Generators get ready in parallel, so all of them begin before the first wait.
             described.stream().filter(key -> key.type() == IdGenerator.class).forEach(this::open);
@@ -186,6 +189,11 @@ public final class Assembly {
 
     public List<StoreUse> stores() {
         return service.stores.all();
+    }
+
+    /** Empty unless the application's own server takes the calls of other services. */
+    public Optional<TransportProvider.Served> forOwnServer() {
+        return server.forOwnServer();
     }
 
     public OptionalInt port() {

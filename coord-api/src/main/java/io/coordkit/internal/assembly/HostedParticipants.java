@@ -3,6 +3,7 @@ package io.coordkit.internal.assembly;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.lock.LockClient;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
 
 /** The participants in the process of a kit from {@code Coordkit.on}, and the logs that they ask. Thread-safe. */
 final class HostedParticipants {
@@ -34,6 +36,7 @@ final class HostedParticipants {
             throw new ConfigurationException("The settings below coordkit.participants need Coordkit.on or the starter,"
                     + " because Coordkit.open opens no participants. Remove them");
         }
+        declared.locking.forEach((name, locks) -> locks.check(declared.locals.get(name)));
         String home = opener.settings().home("tcc");
         askedLogs = opener.settings().askedLogs();
         List<String> served = declared.locals.entrySet().stream()
@@ -55,7 +58,8 @@ final class HostedParticipants {
         }
     }
 
-    void open(Map<String, InquiryEndpoint> ownLogs) {
+    /** @param lockClient is called only if a participant locks */
+    void open(Map<String, InquiryEndpoint> ownLogs, Supplier<LockClient> lockClient) {
         Map<String, InquiryEndpoint> others = new TreeMap<>();
         askedLogs.forEach((name, settings) -> {
             InquiryEndpoint log = Peer.log(settings, opened);
@@ -66,7 +70,9 @@ final class HostedParticipants {
             if (declared.own.contains(name)) {
                 ownLogs.forEach((home, log) -> NamedLogs.addOwn(logs, home, log));
             }
-            AutoCloseable participant = local.open(opener, Objects.requireNonNull(declared.database), logs);
+            DeclaredLocks<?> locks = declared.locking.get(name);
+            ServiceDescription.Local<?, ?> complete = locks == null ? local : locks.around(local, lockClient.get());
+            AutoCloseable participant = complete.open(opener, Objects.requireNonNull(declared.database), logs);
             opened.push(() -> PartOpener.close(participant));
             participants.put(name, participant);
             if (declared.own.contains(name)) {

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server of {@code CoordkitSetup.listen}, if there is one. It takes its port early, and lets calls wait until the kit
- * has started. Thread-safe.
+ * What a kit offers to other services, on the server of {@code CoordkitSetup.listen} or on the application's own. The
+ * former takes its port early, and lets calls wait until the kit has started. Thread-safe.
  */
 final class KitServer implements WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
@@ -36,30 +36,38 @@ final class KitServer implements WorkGate.Owner {
     private final CompletableFuture<?> kitStart;
     private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
     private volatile TransportProvider.@Nullable Server server;
+    private volatile TransportProvider.@Nullable Served forOwnServer;
 
     KitServer(PartSettings settings, CompletableFuture<?> kitStart) {
         this.declared = settings.service();
         this.kitStart = kitStart;
+        boolean isReachable = declared.listening != null || declared.usesOwnServer;
         boolean serves = !declared.served.isEmpty() || !declared.servedDestinations.isEmpty();
-        if (declared.listening == null && serves) {
+        if (!isReachable && serves) {
             throw new ConfigurationException(
-                    "serve(...) was called, but other services cannot reach this one. Call listen(address, access)");
+                    "serve(...) was called, but other services cannot reach this one. Call listen(address, access),"
+                            + " or useOwnServer()");
         }
         boolean isAsked = !declared.remotes(false).isEmpty()
                 || settings.isSet("tcc.participants")
                 || settings.isSet("two-phase.participants");
-        if (declared.listening == null && isAsked && declared.database != null) {
+        if (!isReachable && isAsked && declared.database != null) {
             log.warn("Participants in other processes cannot ask this service for outcomes. If it dies before a"
-                    + " decision, their reservations stay. Call listen(address, access), unless your own server"
-                    + " answers with kit.tcc().inquiries()");
+                    + " decision, their reservations stay. Call listen(address, access) or useOwnServer(), unless"
+                    + " your server already answers with kit.tcc().inquiries()");
         }
     }
 
     void start(HostedParticipants participants, Map<String, InquiryEndpoint> logs) {
-        TransportProvider.Listening listening = declared.listening;
-        if (listening == null) {
-            return;
+        if (declared.usesOwnServer) {
+            forOwnServer = served(participants, logs);
         }
+        if (declared.listening != null) {
+            start(declared.listening, served(participants, logs));
+        }
+    }
+
+    private TransportProvider.Served served(HostedParticipants participants, Map<String, InquiryEndpoint> logs) {
         Map<String, Destination> destinations = new TreeMap<>();
         declared.servedDestinations.forEach((name, code) -> destinations.put(name, behindGate(name, code)));
         Map<String, BranchEndpoint> ofTransactions = participants.served(BranchEndpoint.class);
@@ -67,7 +75,10 @@ final class KitServer implements WorkGate.Owner {
                 (name, endpoint) -> new StartingEndpoints.Branch(kitStart.thenApply(done -> endpoint)));
         Map<String, SagaEndpoint> ofSagas = participants.served(SagaEndpoint.class);
         ofSagas.replaceAll((name, endpoint) -> new StartingEndpoints.OfSaga(kitStart.thenApply(done -> endpoint)));
-        TransportProvider.Served served = new TransportProvider.Served(ofTransactions, ofSagas, destinations, logs);
+        return new TransportProvider.Served(ofTransactions, ofSagas, destinations, logs);
+    }
+
+    private void start(TransportProvider.Listening listening, TransportProvider.Served served) {
         try {
             TransportProvider.Server started = listen(listening, served);
             server = started;
@@ -75,8 +86,8 @@ final class KitServer implements WorkGate.Owner {
                     "Listening on port {} for the participants {}, the destinations {} and questions to the logs {}",
                     started.port(),
                     declared.served,
-                    destinations.keySet(),
-                    logs.keySet());
+                    served.destinations().keySet(),
+                    served.logs().keySet());
         } catch (IOException e) {
             throw new ConfigurationException(
                     "Cannot listen on " + listening.address() + ": " + e.getMessage()
@@ -112,6 +123,10 @@ final class KitServer implements WorkGate.Owner {
             WorkGate.requireNotExpired();
             return message;
         });
+    }
+
+    Optional<TransportProvider.Served> forOwnServer() {
+        return Optional.ofNullable(forOwnServer);
     }
 
     OptionalInt port() {

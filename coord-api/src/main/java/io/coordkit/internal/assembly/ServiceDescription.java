@@ -74,6 +74,7 @@ public final class ServiceDescription {
     public final Map<String, Object> kafkaProducer = new TreeMap<>();
 
     final Map<String, Local<?, ?>> locals = new TreeMap<>();
+    final Map<String, DeclaredLocks<?>> locking = new TreeMap<>();
 
     /** The names of the local participants that this service calls itself, and of those that others call. */
     final Set<String> own = new TreeSet<>();
@@ -86,6 +87,7 @@ public final class ServiceDescription {
     final Map<String, Destination> servedDestinations = new TreeMap<>();
     final Map<String, Remote> asked = new TreeMap<>();
     public boolean asksNobody;
+    public boolean usesOwnServer;
     public CoordObserver observer = CoordObserver.NONE;
     public Stores stores = new Stores();
 
@@ -168,8 +170,12 @@ public final class ServiceDescription {
         }
     }
 
-    public void addRemote(String participant, Remote remote) {
+    public void addLocking(DeclaredLocks<?> locks) {
+        String participant = locks.type().name();
+        requireNew("locking of participant", participant, locking.putIfAbsent(participant, locks) == null);
+    }
 
+    public void addRemote(String participant, Remote remote) {
         requireNew(
                 "participant",
                 participant,

@@ -1,24 +1,19 @@
 package io.coordkit.samples.manual;
 
 import io.coordkit.Coordkit;
-import io.coordkit.lock.LockClient;
+import io.coordkit.CoordkitConfig;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnService;
-import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.grpc.Access;
-import io.coordkit.txn.grpc.GrpcInquiries;
 import io.coordkit.txn.grpc.GrpcParticipants;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.TccCoordinator;
+import io.coordkit.txn.grpc.GrpcServices;
 import io.coordkit.txn.tcc.TccSteps;
-import io.grpc.BindableService;
 import io.grpc.Channel;
+import io.grpc.ServerBuilder;
 import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
@@ -69,13 +64,14 @@ final class TransactionsExample {
         return withLists;
     }
 
-    static BranchEndpoint locked(DataSource stockDb, LockClient locks, InquiryEndpoint askShop) {
+    static Coordkit locked(DataSource database, CoordkitConfig settings) {
         TccSteps<Line, Void> steps = steps();
-        GuardedParticipant stock = GuardedParticipant.on(stockDb, STOCK, steps)
-                .locking(locks, Duration.ofSeconds(2), line -> List.of("product:" + line.sku()))
-                .asks("shop", askShop)
+        Coordkit shop = Coordkit.on(database)
+                .settings(settings) // such as coordkit.locks.uri
+                .participant(STOCK, steps)
+                .locking(STOCK, Duration.ofSeconds(2), line -> List.of("product:" + line.sku()))
                 .open();
-        return stock;
+        return shop;
     }
 
     static Outcome<Void> once(Tcc tcc, String gid, Line line) throws InterruptedException {
@@ -84,31 +80,24 @@ final class TransactionsExample {
         return outcome;
     }
 
-    static BranchEndpoint participant(DataSource stockDb, Channel toShop, Access access) {
+    static Coordkit warehouse(DataSource stockDb, String shopUrl, Access access, ServerBuilder<?> server) {
         TccSteps<Line, Void> steps = steps();
-        GuardedParticipant stock = GuardedParticipant.on(stockDb, STOCK, steps)
-                .asks("shop", GrpcInquiries.endpoint(toShop, access))
+        Coordkit warehouse = Coordkit.on(stockDb)
+                .serve(STOCK, steps)
+                .asks("shop", shopUrl, access)
+                .useOwnServer()
                 .open();
-        return stock;
+        GrpcServices.of(warehouse, access).forEach(server::addService);
+        return warehouse;
     }
 
-    static BindableService service(BranchEndpoint stock, Access access) {
-        BindableService service = GrpcParticipants.service(Map.of("stock", stock), access);
-        return service;
-    }
-
-    static Tcc coordinator(DataSource shopDb, Channel toStock, Access access) {
-        Tcc tcc = TccCoordinator.builder()
-                .log(SqlTxnLog.using(shopDb))
-                .home("shop")
-                .participant("stock", GrpcParticipants.endpoint(toStock, access))
-                .open();
-        return tcc;
-    }
-
-    static BindableService answers(Tcc tcc, Access access) {
-        BindableService answers = GrpcInquiries.service(Map.of("shop", tcc.inquiries()), access);
-        return answers;
+    static Coordkit shop(DataSource shopDb, Channel toStock, Access access, ServerBuilder<?> server) {
+        CoordkitConfig stock = CoordkitConfig.fromMap(Map.of("coordkit.tcc.participants.stock", "app:stock"))
+                .withClients(Map.of("stock", GrpcParticipants.endpoint(toStock, access)));
+        Coordkit shop =
+                Coordkit.on(shopDb).name("shop").settings(stock).useOwnServer().open();
+        GrpcServices.of(shop, access).forEach(server::addService);
+        return shop;
     }
 
     static Outcome<String> outcomes(Tcc tcc, Line line) throws InterruptedException {

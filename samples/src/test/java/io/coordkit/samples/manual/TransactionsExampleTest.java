@@ -5,33 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
+import io.coordkit.CoordkitConfig;
 import io.coordkit.lock.Hold;
-import io.coordkit.lock.LockClient;
-import io.coordkit.lock.Locks;
 import io.coordkit.samples.manual.TransactionsExample.Line;
+import io.coordkit.samples.service.Lifetime;
+import io.coordkit.samples.service.Target;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.server.FreePort;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
-import io.coordkit.txn.core.LogInquiries;
-import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.grpc.Access;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.tcc.TccCoordinator;
 import io.coordkit.txn.tcc.TccSteps;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.util.MutableHandlerRegistry;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
@@ -103,16 +98,10 @@ class TransactionsExampleTest {
 
     @Test
     void aBusyLock_refusesTheTry() throws Exception {
-        try (LockClient locks = Locks.open("memory:" + UUID.randomUUID());
-                TxnLog log = SqlTxnLog.using(ordersDb);
-                InquiryEndpoint askShop = LogInquiries.on(log);
-                BranchEndpoint inventory = TransactionsExample.locked(inventoryDb, locks, askShop);
-                Tcc tcc = TccCoordinator.builder()
-                        .log(log)
-                        .home("shop")
-                        .participant("stock", inventory)
-                        .open();
-                Hold other = locks.mutex("product:4711").acquire(LONG_ENOUGH)) {
+        CoordkitConfig settings = CoordkitConfig.fromMap(Map.of("coordkit.locks.uri", "memory:" + UUID.randomUUID()));
+        try (Coordkit shop = TransactionsExample.locked(inventoryDb, settings);
+                Hold other = shop.locks().mutex("product:4711").acquire(LONG_ENOUGH)) {
+            Tcc tcc = shop.tcc();
             Outcome<String> outcome = tcc.begin("busy").timeout(LONG_ENOUGH).run(tx -> tx.enlist(STOCK, line(1)));
             assertThat(reason(outcome)).contains("busy", other.name());
             assertThat(TransactionsExample.once(tcc, "busy", line(1))).isEqualTo(outcome);
@@ -121,28 +110,23 @@ class TransactionsExampleTest {
 
     @Test
     void theExamplesRun() throws Exception {
-        MutableHandlerRegistry services = new MutableHandlerRegistry();
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .fallbackHandlerRegistry(services)
-                .build()
-                .start();
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                .usePlaintext()
-                .build();
+        int shopPort = FreePort.find();
+        ServerBuilder<?> ofWarehouse = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+        ServerBuilder<?> ofShop = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", shopPort));
         try (Handle stock = Jdbi.open(inventoryDb);
-                Handle orders = Jdbi.open(ordersDb)) {
+                Handle orders = Jdbi.open(ordersDb);
+                Lifetime lifetime = new Lifetime()) {
             stock.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY, available INT, reserved INT)");
             stock.execute("INSERT INTO stock VALUES ('4711', 5, 0)");
             orders.execute("CREATE TABLE orders (name VARCHAR(20) PRIMARY KEY)");
-            try (BranchEndpoint inventory = TransactionsExample.participant(inventoryDb, channel, ACCESS);
-                    Tcc tcc = TransactionsExample.coordinator(ordersDb, channel, ACCESS)) {
-                services.addService(TransactionsExample.service(inventory, ACCESS));
-                services.addService(TransactionsExample.answers(tcc, ACCESS));
-                shop(tcc, stock, orders);
-            }
-        } finally {
-            channel.shutdownNow();
-            server.shutdownNow();
+            lifetime.owns(
+                    TransactionsExample.warehouse(inventoryDb, "grpc://127.0.0.1:" + shopPort, ACCESS, ofWarehouse));
+            Server warehouse = ofWarehouse.build().start();
+            lifetime.owns(warehouse::shutdownNow);
+            ManagedChannel toStock = new Target("127.0.0.1", warehouse.getPort()).channel(lifetime);
+            Coordkit shop = lifetime.owns(TransactionsExample.shop(ordersDb, toStock, ACCESS, ofShop));
+            lifetime.owns(ofShop.build().start()::shutdownNow);
+            shop(shop.tcc(), stock, orders);
         }
     }
 

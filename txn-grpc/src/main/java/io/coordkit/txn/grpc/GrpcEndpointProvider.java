@@ -180,7 +180,7 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
     @Override
     public Optional<Server> listen(Listening listening, Served served) throws IOException {
         return listening.access() instanceof Access access
-                ? Optional.of(OwnServer.start(listening, access, served))
+                ? Optional.of(ListeningServer.start(listening, access, served))
                 : Optional.empty();
     }
 }

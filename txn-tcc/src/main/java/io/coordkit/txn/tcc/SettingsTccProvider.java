@@ -3,6 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.assembly.LockedSteps;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.ParticipantSteps;
@@ -41,7 +42,7 @@ public final class SettingsTccProvider implements TccProvider, ParticipantProvid
     /** Internal: applications should not call this method. */
     @Override
     public boolean takes(ParticipantSteps<?, ?> steps) {
-        return steps instanceof TccSteps || steps instanceof GuaranteedSteps;
+        return steps instanceof TccSteps || steps instanceof GuaranteedSteps || steps instanceof LockedSteps;
     }
 
     /** Internal: applications should not call this method. */
@@ -52,14 +53,22 @@ public final class SettingsTccProvider implements TccProvider, ParticipantProvid
             ParticipantSteps<Q, R> steps,
             Settings settings,
             Map<String, InquiryEndpoint> logs) {
-        GuardedParticipantBuilder<Q> builder = steps instanceof GuaranteedSteps<Q, R> outside
-                ? GuardedParticipant.outside(database, type, outside.steps(), outside.guarantee())
-                : GuardedParticipant.on(database, type, (TccSteps<Q, R>) steps);
+        GuardedParticipantBuilder<Q> builder = builder(database, type, steps);
         ParticipantSetting.THREADS.find(settings).ifPresent(builder::threads);
         ParticipantSetting.RESERVATION_TTL.find(settings).ifPresent(builder::reservationTtl);
         ParticipantSetting.RETENTION.find(settings).ifPresent(builder::retention);
         StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
         logs.forEach(builder::asks);
         return (logs.isEmpty() ? builder.asksNobody() : builder).open(settings.context());
+    }
+
+    private static <Q, R> GuardedParticipantBuilder<Q> builder(
+            DataSource database, ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
+        if (steps instanceof LockedSteps<Q, R> locked) {
+            return builder(database, type, locked.steps()).locking(locked.client(), locked.maxWait(), locked.names());
+        }
+        return steps instanceof GuaranteedSteps<Q, R> outside
+                ? GuardedParticipant.outside(database, type, outside.steps(), outside.guarantee())
+                : GuardedParticipant.on(database, type, (TccSteps<Q, R>) steps);
     }
 }

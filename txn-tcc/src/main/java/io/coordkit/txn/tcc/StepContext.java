@@ -45,7 +45,7 @@ public final class StepContext {
     }
 
     /**
-     * Returns a lock that is held around this try; see {@link GuardedParticipantBuilder#locking}. Pass it to a
+     * Returns a lock that is held around this try; see {@link io.coordkit.CoordkitSetup#locking}. Pass it to a
      * {@link io.coordkit.sql.SqlFence}, or use its token. Do not close it.
      *
      * @throws IllegalArgumentException if the try holds other locks, but not this one

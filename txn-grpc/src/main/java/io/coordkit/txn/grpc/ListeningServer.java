@@ -16,11 +16,11 @@ import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the gRPC server of a {@link io.coordkit.CoordkitSetup}. */
-final class OwnServer {
+/** Starts the gRPC server of {@link io.coordkit.CoordkitSetup#listen}. */
+final class ListeningServer {
     private static final int STOP_SECONDS = 5;
 
-    private OwnServer() {}
+    private ListeningServer() {}
 
     /** The services pass all work that may block to other threads, so the server needs no threads of its own. */
     static TransportProvider.Server start(
