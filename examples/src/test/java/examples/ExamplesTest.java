@@ -101,6 +101,20 @@ class ExamplesTest {
     }
 
     @Test
+    void grpcOrders() throws Throwable {
+        assertThat(printedBy(() -> GrpcOrders.main(new String[0])))
+                .map(line -> line.replaceAll(" with token \\d+", ""))
+                .containsExactly(
+                        "The shop listens on port 7701",
+                        "The warehouse reserves for order-1",
+                        "Committed[gid=order-1, value=Line[sku=book, count=2]]",
+                        "The warehouse reserves for order-2",
+                        "Aborted[gid=order-2, reason=participant 'wallet' refused: not enough credits]",
+                        "stock: {free=3, reserved=0}",
+                        "wallet: {free=1, reserved=0}");
+    }
+
+    @Test
     void transfer() throws Throwable {
         assertThat(printedBy(() -> Transfer.main(new String[0])))
                 .containsExactly(
