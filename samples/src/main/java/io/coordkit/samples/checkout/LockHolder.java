@@ -1,7 +1,8 @@
 package io.coordkit.samples.checkout;
 
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitConfig;
 import io.coordkit.lock.Hold;
-import io.coordkit.lock.LockClient;
 import io.coordkit.samples.config.Program;
 import io.coordkit.samples.service.ServiceOptions;
 import java.io.IOException;
@@ -42,8 +43,8 @@ final class LockHolder implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException {
         PrintStream out = System.out;
         System.setOut(System.err); // otherwise lines of the log could be taken for answers
-        try (LockClient locks = service.openLocks(TTL);
-                Hold hold = locks.mutex(name).acquire(WAIT)) {
+        try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(service.lockSettings(TTL)));
+                Hold hold = kit.locks().mutex(name).acquire(WAIT)) {
             out.println(hold.token());
             for (int read = System.in.read(); read >= 0; read = System.in.read()) {
                 if (read == '\n') {

@@ -2,23 +2,16 @@ package io.coordkit.samples.inventory;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
-import io.coordkit.id.segment.SegmentIds;
-import io.coordkit.id.sql.SqlRangeAllocator;
-import io.coordkit.lock.LockClient;
-import io.coordkit.lock.LockGuarantee;
-import io.coordkit.observe.CoordObserver;
+import io.coordkit.CoordkitConfig;
+import io.coordkit.lock.LockAdmin;
 import io.coordkit.samples.config.Program;
 import io.coordkit.samples.data.ProductFile;
 import io.coordkit.samples.inventory.basket.OpenBaskets;
-import io.coordkit.samples.proto.ReserveRequest;
 import io.coordkit.samples.service.Connection;
 import io.coordkit.samples.service.Database;
 import io.coordkit.samples.service.DbOptions;
 import io.coordkit.samples.service.GrpcServer;
-import io.coordkit.samples.service.IdJournal;
-import io.coordkit.samples.service.JournaledIds;
 import io.coordkit.samples.service.Lifetime;
-import io.coordkit.samples.service.Participants;
 import io.coordkit.samples.service.RegisterOptions;
 import io.coordkit.samples.service.Secret;
 import io.coordkit.samples.service.ServiceOptions;
@@ -26,14 +19,8 @@ import io.coordkit.samples.service.StartupException;
 import io.coordkit.samples.service.Target;
 import io.coordkit.samples.service.TxKind;
 import io.coordkit.txn.grpc.Access;
-import io.coordkit.txn.grpc.GrpcInquiries;
-import io.coordkit.txn.grpc.GrpcParticipants;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.twophase.XaDatabase;
-import io.coordkit.txn.twophase.XaParticipant;
 import io.grpc.BindableService;
+import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,12 +29,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The inventory service as a program. */
+/** The inventory service as a program: its options and its server. {@link TccInventory} shows how it uses Coordkit. */
 @Command(
         name = "inventory",
         showDefaultValues = true,
@@ -56,15 +42,6 @@ import picocli.CommandLine.Option;
                 "The inventory service, over gRPC. It lists the products, reserves them for orders, and reports its"
                         + " data for the ledger.")
 public final class InventoryMain implements Callable<Integer> {
-    /** The name of the order service's transaction log. */
-    private static final String ORDER_LOG = "orders";
-
-    private static final Duration RESERVATION_TTL = Duration.ofSeconds(2);
-    /** How often prepared branches ask for their outcome. */
-    private static final Duration ASK_EVERY = Duration.ofMillis(500);
-    /** The time after which a scan has found a prepared branch, also if the scan is slow or one scan fails. */
-    private static final Duration SCANNED = ASK_EVERY.multipliedBy(6);
-
     @Mixin
     private ServiceOptions service = new ServiceOptions();
 
@@ -139,73 +116,34 @@ public final class InventoryMain implements Callable<Integer> {
         Database own = db.database();
         try (Lifetime lifetime = new Lifetime()) {
             Connection connection = service.connection(lifetime);
-            Coordkit.Builder builder = Coordkit.builder()
-                    .locks(lifetime.owns(service.openLocks(lockTtl)))
-                    .requireLocks(LockGuarantee.FENCED);
+            CoordkitConfig settings = CoordkitConfig.fromMap(service.lockSettings(lockTtl));
+            // A mistyped lock store must fail here. It would raise the era below, and so fence off the running
+            // instances.
+            Coordkit.open(settings).close();
             Access access = Secret.fromEnvironment();
             HikariDataSource database = lifetime.owns(own.open());
             Stock stock = Stock.in(database);
             Optional<StockRoomTables> room = StockRoomTables.in(database);
             stock.add(
                     initial, room.map(tables -> tables.deliveries().delivered()).orElse(Map.of()));
-            builder.ids(lifetime.owns(SegmentIds.over(
-                    Reservations.ID_TAG, lifetime.owns(SqlRangeAllocator.using(database)), CoordObserver.NONE)));
-            Coordkit kit = lifetime.owns(builder.build());
-
             int era = FenceEra.enter(database, service.locks(), fenceEra);
-            InquiryEndpoint orders = GrpcInquiries.endpoint(orderService.channel(lifetime, connection), access);
-            JournaledIds ids = new JournaledIds(kit.ids(Reservations.ID_TAG), IdJournal.in(database), System::nanoTime);
-            Reservations reservations = new Reservations(era, ids, room.isPresent());
-            BranchEndpoint participant = lifetime.owns(participant(own, database, kit.locks(), reservations, orders));
-            List<BindableService> services = new ArrayList<>(List.of(
-                    new InventoryService(stock, inDoubt(participant), room.isPresent()),
-                    GrpcParticipants.service(Map.of(Participants.INVENTORY.name(), participant), access)));
-            room.ifPresent(tables -> services.add(new StockRoomService(
-                    tables.deliveries(),
-                    lifetime.owns(OpenBaskets.in(tables.baskets())),
-                    kit.locks().admin())));
+            Channel orders = orderService.channel(lifetime, connection);
+
+            TccInventory tcc = new TccInventory(database, new Reservations(room.isPresent()), era);
+            OpenInventory inventory = tx == TxKind.TCC
+                    ? lifetime.owns(tcc.open(settings, lockWait, orders, access))
+                    : new XaInventory(tcc, own, tx).open(lifetime, settings, lockWait, orders, access);
+
+            LockAdmin locks = inventory.kit().locks().admin();
+            List<BindableService> services = new ArrayList<>(inventory.grpcServices());
+            services.add(new InventoryService(stock, inventory.inDoubt(), room.isPresent()));
+            room.ifPresent(tables -> services.add(
+                    new StockRoomService(tables.deliveries(), lifetime.owns(OpenBaskets.in(tables.baskets())), locks)));
             service.tell(tx);
-            lifetime.serve(
-                    GrpcServer.start(
-                                    "inventory",
-                                    connection,
-                                    service.bind(),
-                                    port,
-                                    services.toArray(BindableService[]::new))
-                            .needs(database)
-                            .uses(kit.locks().admin()),
-                    service.child(),
-                    registration);
+            GrpcServer server = GrpcServer.start(
+                    "inventory", connection, service.bind(), port, services.toArray(BindableService[]::new));
+            lifetime.serve(server.needs(database).uses(locks), service.child(), registration);
         }
         return 0;
-    }
-
-    private static IntSupplier inDoubt(BranchEndpoint participant) {
-        return participant instanceof InDoubtCount count ? count : () -> 0;
-    }
-
-    private BranchEndpoint participant(
-            Database own,
-            HikariDataSource database,
-            LockClient locks,
-            Reservations reservations,
-            InquiryEndpoint orders) {
-        if (tx != TxKind.TCC) {
-            XaParticipant.Builder<ReserveRequest> participant = XaParticipant.on(
-                            XaDatabase.of("inventory", own.forTwoPhase()), Participants.INVENTORY, reservations::sell)
-                    .locking(locks, lockWait, Reservations::locks)
-                    .asks(ORDER_LOG, orders)
-                    .askEvery(ASK_EVERY);
-            XaParticipant<ReserveRequest> opened = tx.allowedAlone()
-                    .map(participant::endsAlone)
-                    .orElse(participant)
-                    .open();
-            return new InDoubtCount(opened, () -> opened.inDoubt().size(), SCANNED, System::nanoTime);
-        }
-        return GuardedParticipant.on(database, Participants.INVENTORY, reservations)
-                .locking(locks, lockWait, Reservations::locks)
-                .reservationTtl(RESERVATION_TTL)
-                .asks(ORDER_LOG, orders)
-                .open();
     }
 }

@@ -3,12 +3,18 @@ package io.coordkit.samples.order;
 import io.coordkit.samples.proto.CancelKind;
 import io.coordkit.samples.service.RefusalCodes;
 import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.TxnService;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sorts the causes of cancelled orders into kinds that can be counted and shown to customers. */
 final class CancelKinds {
     private CancelKinds() {}
+
+    /** Why a transaction was aborted; {@link CancelKind#OTHER} if the transaction log does not have the cause. */
+    static CancelKind of(TxnService coordinator, String gid) {
+        return coordinator.abortCause(gid).map(CancelKinds::of).orElse(CancelKind.OTHER);
+    }
 
     static CancelKind of(AbortCause cause) {
         return switch (cause.code()) {

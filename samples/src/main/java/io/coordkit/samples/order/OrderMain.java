@@ -1,8 +1,7 @@
 package io.coordkit.samples.order;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.Coordkit;
-import io.coordkit.id.snowflake.SnowflakeIds;
+import io.coordkit.CoordkitConfig;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.samples.breaker.BreakerOptions;
 import io.coordkit.samples.breaker.ServiceBreaker;
@@ -16,44 +15,36 @@ import io.coordkit.samples.service.Connection;
 import io.coordkit.samples.service.Database;
 import io.coordkit.samples.service.DbOptions;
 import io.coordkit.samples.service.GrpcServer;
-import io.coordkit.samples.service.IdJournal;
 import io.coordkit.samples.service.JournaledIds;
 import io.coordkit.samples.service.Lifetime;
 import io.coordkit.samples.service.Participants;
 import io.coordkit.samples.service.RegisterOptions;
 import io.coordkit.samples.service.Secret;
 import io.coordkit.samples.service.ServiceOptions;
+import io.coordkit.samples.service.StartupException;
 import io.coordkit.samples.service.Target;
 import io.coordkit.samples.service.TxKind;
-import io.coordkit.txn.core.LogInquiries;
-import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.grpc.Access;
-import io.coordkit.txn.grpc.GrpcInquiries;
 import io.coordkit.txn.grpc.GrpcParticipants;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.Reservation;
-import io.coordkit.txn.tcc.TccCoordinator;
 import io.coordkit.txn.twophase.TwoPhaseCoordinator;
-import io.coordkit.txn.twophase.XaDatabase;
-import io.coordkit.txn.twophase.XaParticipant;
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The order service as a program. */
+/** The order service as a program: its options and its server. {@link TccOrders} shows how it uses Coordkit. */
 @Command(
         name = "order",
         showDefaultValues = true,
@@ -65,8 +56,7 @@ public final class OrderMain implements Callable<Integer> {
     /** More than a checkout sends at once. Each call has a thread, and they share a few database connections. */
     private static final int MAX_CALLS = 500;
 
-    private static final Duration RESERVATION_TTL = Duration.ofSeconds(2);
-    private static final String LOG_NAME = "orders";
+    private static final int MAX_WORKER = 1023;
     /**
      * The lease of the transaction coordinator. It can be long, because a restarted service takes over its earlier
      * transactions without waiting for the end of the lease.
@@ -129,140 +119,63 @@ public final class OrderMain implements Callable<Integer> {
         service.checkAddress(port);
         IntFunction<AutoCloseable> registration = register.as("order", service.bind());
         ServiceOptions.checkDuration("--timeout", timeout);
+        if (worker < 0 || worker > MAX_WORKER) {
+            throw new StartupException("--worker must be from 0 to " + MAX_WORKER + ", was " + worker);
+        }
         Target target = Target.parse("--inventory", inventory);
         Database own = db.database();
+        CoordkitConfig settings = settings();
         try (Lifetime lifetime = new Lifetime()) {
             Connection connection = service.connection(lifetime);
-            Coordkit.Builder builder = Coordkit.builder()
-                    .locks(lifetime.owns(service.openLocks(LOCK_TTL)))
-                    .ids(lifetime.owns(ServiceOptions.valid(
-                            "--worker", () -> SnowflakeIds.fixedWorker(OrderPlacer.ID_TAG, worker))));
             Access access = Secret.fromEnvironment();
             HikariDataSource database = lifetime.owns(own.open());
             OrderStore store = OrderStore.in(database);
-            List<String> pending = store.pending();
+            List<String> pending = store.inState("PENDING");
+            RecoveryReport.write(database, store);
             ManagedChannel channel = target.channel(lifetime, connection);
             ServiceBreaker failures = breaker.create("inventory");
-            TxnLog log = lifetime.owns(SqlTxnLog.using(database));
             OrderFeed feed = lifetime.owns(new OrderFeed(OrderRow.GID_PREFIX, InstantSource.system()));
             BranchEndpoint stock = failures.around(feed.watched(GrpcParticipants.endpoint(channel, access)));
-            OrderTransactions transactions = transactions(lifetime, own, store, database, log, stock, feed);
-            Coordkit kit = lifetime.owns(builder.build());
 
-            JournaledIds orderIds =
-                    new JournaledIds(kit.ids(OrderPlacer.ID_TAG), IdJournal.in(database), System::nanoTime);
-            OrderPlacer placer = new OrderPlacer(orderIds, transactions, store, timeout);
-            lifetime.owns(PendingOrders.resume(kit, placer, pending));
+            OrderTransactions transactions = tx == TxKind.TCC
+                    ? lifetime.owns(TccOrders.open(database, settings, store, stock, logged(feed.withOwnBranch())))
+                    : XaOrders.open(lifetime, database, own, settings, xaCoordinator(stock, feed), tx, feed);
+
+            JournaledIds ids = JournaledIds.in(database, transactions::ids);
+            OrderPlacer placer = new OrderPlacer(ids, transactions, store, timeout);
+            lifetime.owns(PendingOrders.resume(transactions.resumeLock(), placer, pending));
             OrderAuditor auditor = new OrderAuditor(store, transactions.service(), channel, System::nanoTime);
+            OrderEndpoint orders =
+                    new OrderEndpoint(new Catalogue(channel, failures), placer, new OrderGate(), auditor);
+            List<BindableService> services = new ArrayList<>(transactions.grpcServices(access));
+            services.add(MaxCalls.of(
+                    MAX_CALLS, limits.on("order", orders, lifetime, Set.of(OrderServiceGrpc.getAuditMethod()))));
+            services.add(new OrderEventsService(feed, new OrderHistory(store, transactions, InstantSource.system())));
             service.tell(tx);
-            lifetime.serve(
-                    GrpcServer.start(
-                                    "order",
-                                    connection,
-                                    service.bind(),
-                                    port,
-                                    MaxCalls.of(
-                                            MAX_CALLS,
-                                            limits.on(
-                                                    "order",
-                                                    new OrderEndpoint(
-                                                            new Catalogue(channel, failures),
-                                                            placer,
-                                                            new OrderGate(),
-                                                            auditor),
-                                                    lifetime,
-                                                    Set.of(OrderServiceGrpc.getAuditMethod()))),
-                                    new OrderEventsService(
-                                            feed, new OrderHistory(store, transactions, InstantSource.system())),
-                                    GrpcInquiries.service(
-                                            Map.of(
-                                                    LOG_NAME,
-                                                    transactions.service().inquiries()),
-                                            access))
-                            .needs(database),
-                    service.child(),
-                    registration);
+            GrpcServer server = GrpcServer.start(
+                    "order", connection, service.bind(), port, services.toArray(BindableService[]::new));
+            lifetime.serve(server.needs(database), service.child(), registration);
         }
         return 0;
     }
 
-    private OrderTransactions transactions(
-            Lifetime lifetime,
-            Database own,
-            OrderStore store,
-            HikariDataSource database,
-            TxnLog log,
-            BranchEndpoint stock,
-            OrderFeed feed) {
-        return switch (tx) {
-            case TCC -> tcc(lifetime, store, database, log, stock, feed);
-            case TWO_PHASE -> twoPhase(lifetime, own, log, stock, feed);
-            case THREE_PHASE -> threePhase(lifetime, own, log, stock, feed);
-        };
+    /** The options as settings of Coordkit. */
+    private CoordkitConfig settings() {
+        Map<String, Object> settings = new HashMap<>(service.lockSettings(LOCK_TTL));
+        settings.put("coordkit.ids.order.worker", worker);
+        if (tx == TxKind.TCC) {
+            settings.put("coordkit.tcc.name", coordinator());
+            settings.put("coordkit.tcc.lease", LEASE.toString());
+        }
+        return CoordkitConfig.fromMap(settings);
     }
 
-    private OrderTransactions tcc(
-            Lifetime lifetime,
-            OrderStore store,
-            HikariDataSource database,
-            TxnLog log,
-            BranchEndpoint stock,
-            OrderFeed feed) {
-        // The coordinator knows why it aborted a transaction, but is opened after its participants.
-        CompletableFuture<OrderTransactions> opened = new CompletableFuture<>();
-        GuardedParticipant orders = lifetime.owns(GuardedParticipant.on(
-                        database,
-                        Participants.ORDER,
-                        new OrderBranch(store, gid -> opened.join().cancelKind(gid)))
-                .reservationTtl(RESERVATION_TTL)
-                .asks(LOG_NAME, lifetime.owns(LogInquiries.on(log)))
-                .open());
-        lifetime.owns(() -> opened.cancel(false)); // after a failed start, no call waits for the coordinator
-        RecoveryReport.write(
-                log, orders.reservations(Integer.MAX_VALUE).stream().map(Reservation::gid));
-        opened.complete(new TccOrders(lifetime.owns(TccCoordinator.builder()
-                .log(log)
-                .home(LOG_NAME)
-                .name(coordinator())
-                .lease(LEASE)
-                .participant(Participants.ORDER.name(), feed.watched(orders))
-                .participant(Participants.INVENTORY.name(), stock)
-                .observer(observer(feed))
-                .open())));
-        return opened.join();
-    }
-
-    private OrderTransactions twoPhase(
-            Lifetime lifetime, Database own, TxnLog log, BranchEndpoint stock, OrderFeed feed) {
-        return new TwoPhaseOrders(lifetime.owns(coordinator(log, stock, feed)
-                .database(XaDatabase.of(TwoPhaseOrders.DATABASE, own.forTwoPhase()))
-                .open()));
-    }
-
-    private OrderTransactions threePhase(
-            Lifetime lifetime, Database own, TxnLog log, BranchEndpoint stock, OrderFeed feed) {
-        XaParticipant<String> orders = lifetime.owns(XaParticipant.on(
-                        XaDatabase.of(TwoPhaseOrders.DATABASE, own.forTwoPhase()),
-                        Participants.ORDER,
-                        (step, orderNo) -> TwoPhaseOrders.confirm(step.handle().getConnection(), orderNo))
-                .asks(LOG_NAME, lifetime.owns(LogInquiries.on(log)))
-                .askEvery(RESERVATION_TTL)
-                .endsAlone(tx.allowedAlone().orElseThrow())
-                .open());
-        return new ThreePhaseOrders(lifetime.owns(coordinator(log, stock, feed)
-                .participant(Participants.ORDER.name(), feed.watched(orders))
-                .open()));
-    }
-
-    private TwoPhaseCoordinator.Builder coordinator(TxnLog log, BranchEndpoint stock, OrderFeed feed) {
-        RecoveryReport.write(log, Stream.of());
+    private TwoPhaseCoordinator.Builder xaCoordinator(BranchEndpoint stock, OrderFeed feed) {
         return TwoPhaseCoordinator.builder()
-                .log(log)
-                .home(LOG_NAME)
                 .name(coordinator())
                 .lease(LEASE)
                 .participant(Participants.INVENTORY.name(), stock)
-                .observer(observer(feed));
+                .observer(logged(feed));
     }
 
     /** The name of this coordinator. Several order services on the same database need different names. */
@@ -270,7 +183,7 @@ public final class OrderMain implements Callable<Integer> {
         return worker == 1 ? "order" : "order-" + worker;
     }
 
-    private static CoordObserver observer(OrderFeed feed) {
+    private static CoordObserver logged(CoordObserver feed) {
         CoordObserver logger = new TransactionLogger();
         return event -> {
             logger.on(event);

@@ -81,12 +81,8 @@ final class OrderPlacer {
     }
 
     private OrderRow run(OrderRow order, List<Line> lines) throws InterruptedException {
-        Duration wait = timeout.plus(TwoPhaseOrders.PHASE_TWO_WAIT); // as long as the run of another submission
         try {
-            transactions
-                    .service()
-                    .runOnce(order.gid(), wait, () -> transactions.place(order, reservation(order, lines), timeout))
-                    .orElseThrow();
+            transactions.place(order, reservation(order, lines), timeout).orElseThrow();
             return order.confirmed();
         } catch (TxnAbortedException e) {
             CancelKind kind = transactions.cancelKind(order.gid());

@@ -54,10 +54,10 @@ final class OrderStore {
                 .list());
     }
 
-    /** The numbers of the orders that are PENDING, sorted by order id. */
-    List<String> pending() {
+    /** The numbers of the orders in this state, sorted by order id. */
+    List<String> inState(String state) {
         return jdbi.withHandle(
-                handle -> handle.createQuery("SELECT order_no FROM orders WHERE state = 'PENDING' ORDER BY order_id")
+                handle -> handle.select("SELECT order_no FROM orders WHERE state = ? ORDER BY order_id", state)
                         .mapTo(String.class)
                         .list());
     }
@@ -138,6 +138,11 @@ final class OrderStore {
      */
     void cancelIfPending(String orderNo, String reason, CancelKind kind) {
         jdbi.useHandle(handle -> cancel(handle, orderNo, "PENDING", reason, kind));
+    }
+
+    /** Changes the state of an order. Returns false if the order is not in the state {@code from}. */
+    boolean move(Handle handle, String orderNo, String from, String to) {
+        return handle.execute("UPDATE orders SET state = ? WHERE order_no = ? AND state = ?", to, orderNo, from) > 0;
     }
 
     /** Cancels an order if it is in the given state. */

@@ -1,21 +1,40 @@
 package io.coordkit.samples.order;
 
+import io.coordkit.id.IdGenerator;
+import io.coordkit.lock.Mutex;
 import io.coordkit.samples.proto.CancelKind;
 import io.coordkit.samples.proto.ReserveRequest;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TxnService;
+import io.coordkit.txn.grpc.Access;
+import io.grpc.BindableService;
 import java.time.Duration;
+import java.util.List;
 
-/** Places an order in both services or in neither. Thread-safe. */
+/** What the order service needs from Coordkit, with any kind of transaction. Thread-safe. */
 interface OrderTransactions {
-    /** Places an order. If its transaction was decided earlier, that decision is returned. */
-    Outcome<String> place(OrderRow order, ReserveRequest reservation, Duration timeout) throws InterruptedException;
+    /** The ids of new orders. */
+    IdGenerator ids();
 
-    /** Why a transaction was aborted; {@link CancelKind#OTHER} if the transaction log does not have the cause. */
-    default CancelKind cancelKind(String gid) {
-        return service().abortCause(gid).map(CancelKinds::of).orElse(CancelKind.OTHER);
-    }
+    /**
+     * Places an order in both services or in neither. If its transaction is running or decided, that outcome is returned.
+     *
+     * @throws OutcomeUnknownException if there is no decision in time
+     */
+    Outcome<Void> place(OrderRow order, ReserveRequest products, Duration timeout) throws InterruptedException;
+
+    /** The lock of {@link PendingOrders}. */
+    Mutex resumeLock();
+
+    /** The services through which the inventory asks for outcomes. */
+    List<BindableService> grpcServices(Access access);
 
     /** Gives access to the outcomes of transactions. */
     TxnService service();
+
+    /** Why a transaction was aborted. */
+    default CancelKind cancelKind(String gid) {
+        return CancelKinds.of(service(), gid);
+    }
 }

@@ -1,9 +1,9 @@
 package io.coordkit.samples.order;
 
 import io.coordkit.CoordException;
-import io.coordkit.Coordkit;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockException;
+import io.coordkit.lock.Mutex;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,22 +19,24 @@ import org.slf4j.LoggerFactory;
  * ensures that each order is placed once.
  */
 final class PendingOrders implements AutoCloseable {
+    static final String LOCK = "orders:resume";
+
     private static final Logger log = LoggerFactory.getLogger(PendingOrders.class);
     private static final Duration LOCK_WAIT = Duration.ofSeconds(10);
-    private final Coordkit kit;
+    private final Mutex lock;
     private final OrderPlacer placer;
     private final Thread thread;
 
-    private PendingOrders(Coordkit kit, OrderPlacer placer, List<String> pending) {
-        this.kit = kit;
+    private PendingOrders(Mutex lock, OrderPlacer placer, List<String> pending) {
+        this.lock = lock;
         this.placer = placer;
         thread = new Thread(() -> run(pending), "pending-orders");
         thread.setDaemon(true);
     }
 
     /** Starts to resume the given orders in the background. */
-    static PendingOrders resume(Coordkit kit, OrderPlacer placer, List<String> pending) {
-        PendingOrders orders = new PendingOrders(kit, placer, pending);
+    static PendingOrders resume(Mutex lock, OrderPlacer placer, List<String> pending) {
+        PendingOrders orders = new PendingOrders(lock, placer, pending);
         if (!pending.isEmpty()) {
             log.info("An earlier run left {} orders pending. They are resumed now", pending.size());
             orders.thread.start();
@@ -68,7 +70,7 @@ final class PendingOrders implements AutoCloseable {
 
     private Optional<Hold> locked() throws InterruptedException {
         try {
-            return kit.locks().mutex("orders:resume").tryAcquire(LOCK_WAIT);
+            return lock.tryAcquire(LOCK_WAIT);
         } catch (LockException e) {
             log.warn("The lock for pending orders is unavailable. They are resumed without it, which is safe", e);
             return Optional.empty();

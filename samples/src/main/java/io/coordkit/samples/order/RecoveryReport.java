@@ -1,10 +1,12 @@
 package io.coordkit.samples.order;
 
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.TxnLog;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,8 +16,15 @@ final class RecoveryReport {
 
     private RecoveryReport() {}
 
+    /** Call this before the coordinator opens, because it finishes these transactions at once. */
+    static void write(DataSource database, OrderStore store) {
+        try (TxnLog txnLog = SqlTxnLog.using(database)) {
+            write(txnLog, store.inState("PLACING").stream().map(orderNo -> OrderRow.GID_PREFIX + orderNo));
+        }
+    }
+
     /** @param reservedHere the ids of transactions for which this service has open reservations */
-    static void write(TxnLog txnLog, Stream<String> reservedHere) {
+    private static void write(TxnLog txnLog, Stream<String> reservedHere) {
         Set<String> decided = txnLog.unfinished(Integer.MAX_VALUE).stream()
                 .map(TxnStatus::gid)
                 .collect(Collectors.toSet());

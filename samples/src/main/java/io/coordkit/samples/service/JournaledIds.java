@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
 
 /**
  * Ids that are in the journal before they are used, see {@link IdJournal}. While many ids are needed, up to 100 are
@@ -15,7 +17,7 @@ public final class JournaledIds {
     private static final int MOST_TOGETHER = 100;
     private static final Duration KEPT = Duration.ofSeconds(1);
 
-    private final IdGenerator ids;
+    private final Supplier<IdGenerator> generator;
     private final IdJournal journal;
     private final LongSupplier nanos;
     private final ReentrantLock lock = new ReentrantLock();
@@ -25,11 +27,19 @@ public final class JournaledIds {
     private int used;
     private long recordedAt;
 
-    /** @param nanos a monotonic clock */
-    public JournaledIds(IdGenerator ids, IdJournal journal, LongSupplier nanos) {
-        this.ids = ids;
+    /**
+     * @param generator is not called before the first id is needed
+     * @param nanos a monotonic clock
+     */
+    JournaledIds(Supplier<IdGenerator> generator, IdJournal journal, LongSupplier nanos) {
+        this.generator = generator;
         this.journal = journal;
         this.nanos = nanos;
+    }
+
+    /** Uses the journal in this database, and creates its table if necessary. */
+    public static JournaledIds in(DataSource database, Supplier<IdGenerator> generator) {
+        return new JournaledIds(generator, IdJournal.in(database), System::nanoTime);
     }
 
     /** Returns the next ids. */
@@ -48,6 +58,7 @@ public final class JournaledIds {
     }
 
     private void record(int count) {
+        IdGenerator ids = generator.get();
         long[] next = new long[count];
         ids.fill(next);
         journal.record(ids.tag(), next);

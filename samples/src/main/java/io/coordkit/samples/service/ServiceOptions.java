@@ -1,10 +1,6 @@
 package io.coordkit.samples.service;
 
-import io.coordkit.config.Settings;
-import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
-import io.coordkit.lock.Locks;
-import io.coordkit.observe.CoordObserver;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,19 +72,19 @@ public final class ServiceOptions {
     }
 
     /**
-     * Opens the locks.
+     * Returns Coordkit's settings for the locks.
      *
      * @param ttl how long a lock stays held after this process was killed
      * @throws StartupException if the options contradict each other
      */
-    public LockClient openLocks(Duration ttl) {
-        String uri = locks().address();
+    public Map<String, String> lockSettings(Duration ttl) {
+        Map<String, String> settings = new HashMap<>(Map.of("coordkit.locks.uri", locks().address()));
         LockOptions options = valid("--lock-ttl", () -> LockOptions.DEFAULTS.withTtl(ttl));
-        Map<String, String> settings = new HashMap<>(Map.of("ttl", options.ttl().toString()));
+        settings.put("coordkit.locks.ttl", options.ttl().toString());
         if (lock == LockStore.REDLOCK) {
-            settings.put("max-ttl", lockMaxTtl.toString());
+            settings.put("coordkit.locks.max-ttl", lockMaxTtl.toString());
         }
-        return Locks.open(uri, new Settings("", settings), CoordObserver.NONE);
+        return settings;
     }
 
     /**

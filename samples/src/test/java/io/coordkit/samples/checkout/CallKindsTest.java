@@ -115,6 +115,9 @@ class CallKindsTest {
                         branch("inventory", BranchState.TRYING),
                         branch("inventory", BranchState.TRIED),
                         branch("inventory", BranchState.CONFIRMED),
+                        branch("order", BranchState.TRYING),
+                        branch("order", BranchState.TRIED),
+                        branch("order", BranchState.CONFIRMING),
                         branch("order", BranchState.CONFIRMED));
         assertThat(seen.get(seen.size() - 1).getState()).isEqualTo(OrderState.ORDER_CONFIRMED);
     }

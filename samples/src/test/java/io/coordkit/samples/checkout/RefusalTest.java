@@ -1,5 +1,7 @@
 package io.coordkit.samples.checkout;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.coordkit.samples.inventory.InventoryMain;
 import io.coordkit.samples.order.OrderMain;
 import io.coordkit.testkit.server.FreePort;
@@ -83,7 +85,10 @@ class RefusalTest {
                 InventoryMain.class,
                 List.of("--products", Launched.PRODUCTS.toString(), "--lock=etcd", "--lock-uri", "etcd://" + nowhere),
                 nowhere);
-        assertRefused(OrderMain.class, List.of("--lock=zookeeper", "--lock-uri", "zk://" + nowhere), nowhere);
+        assertRefused(
+                OrderMain.class,
+                List.of("--db-file=" + directory.resolve("order"), "--lock=zookeeper", "--lock-uri", "zk://" + nowhere),
+                nowhere);
     }
 
     @Test
@@ -109,6 +114,9 @@ class RefusalTest {
 
         assertRefused(OrderMain.class, order("redis://" + nowhere), nowhere);
         assertRefused(InventoryMain.class, inventory("redis://" + nowhere), nowhere);
+        assertThat(directory.resolve("inventory.mv.db"))
+                .as("the database, in which a wrong lock store would raise the era")
+                .doesNotExist();
         assertRefused(
                 CheckoutMain.class,
                 List.of(

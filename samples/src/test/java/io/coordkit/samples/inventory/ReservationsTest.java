@@ -10,7 +10,6 @@ import io.coordkit.lock.Locks;
 import io.coordkit.samples.data.ProductFile;
 import io.coordkit.samples.proto.Line;
 import io.coordkit.samples.proto.ReserveRequest;
-import io.coordkit.samples.service.IdJournal;
 import io.coordkit.samples.service.JournaledIds;
 import io.coordkit.samples.service.Participants;
 import io.coordkit.samples.service.RefusalCodes;
@@ -21,6 +20,7 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.tcc.TccListSteps;
 import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,12 +57,8 @@ class ReservationsTest {
 
         try (LockClient locks = Locks.open("memory:" + UUID.randomUUID());
                 IdGenerator ids = SnowflakeIds.fixedWorker(Reservations.ID_TAG, 1);
-                GuardedParticipant inventory = GuardedParticipant.on(
-                                database,
-                                Participants.INVENTORY,
-                                new Reservations(
-                                        1, new JournaledIds(ids, IdJournal.in(database), System::nanoTime), false))
-                        .locking(locks, Duration.ofMinutes(1), Reservations::locks)
+                GuardedParticipant inventory = GuardedParticipant.on(database, Participants.INVENTORY, steps(ids))
+                        .locking(locks, Duration.ofMinutes(1), TccInventory::locks)
                         .asksNobody()
                         .open();
                 Handle confirm = stock.jdbi().open().begin()) {
@@ -76,6 +72,10 @@ class ReservationsTest {
         }
     }
 
+    private TccListSteps<ReserveRequest, Void> steps(IdGenerator ids) {
+        return new TccInventory(database, new Reservations(false), 1).steps(JournaledIds.in(database, () -> ids));
+    }
+
     /** The confirms wait while a try of the last order keeps the participant's only thread. */
     @Test
     void listOfConfirms_sellsTheSumOfEachProduct() {
@@ -85,8 +85,7 @@ class ReservationsTest {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         try (LockClient locks = Locks.open("memory:" + UUID.randomUUID());
                 IdGenerator ids = SnowflakeIds.fixedWorker(Reservations.ID_TAG, 1)) {
-            Reservations real =
-                    new Reservations(1, new JournaledIds(ids, IdJournal.in(database), System::nanoTime), false);
+            TccListSteps<ReserveRequest, Void> real = steps(ids);
             TccSteps<ReserveRequest, Void> steps = TccSteps.of(
                     (step, request) -> {
                         if (step.gid().equals("last")) {
@@ -99,7 +98,7 @@ class ReservationsTest {
                     real::onCancel,
                     real::onConfirmList);
             try (GuardedParticipant inventory = GuardedParticipant.on(database, Participants.INVENTORY, steps)
-                    .locking(locks, Duration.ofMinutes(1), Reservations::locks)
+                    .locking(locks, Duration.ofMinutes(1), TccInventory::locks)
                     .threads(1)
                     .asksNobody()
                     .open()) {

@@ -128,6 +128,6 @@ class CancelKindColumnTest {
         execute(database, insert("NEW", 2, "PENDING"), "ALTER TABLE orders RENAME TO orders_before_cancel_kind");
 
         assertKeepsKinds(database);
-        assertThat(OrderStore.in(database).pending()).isEmpty();
+        assertThat(OrderStore.in(database).inState("PENDING")).isEmpty();
     }
 }

@@ -53,7 +53,7 @@ class JournaledIdsTest {
     }
 
     private JournaledIds ids(HikariDataSource database) {
-        return new JournaledIds(new Counter(last), IdJournal.in(database), nanos::get);
+        return new JournaledIds(() -> new Counter(last), IdJournal.in(database), nanos::get);
     }
 
     private record Counter(AtomicLong last) implements IdGenerator {

@@ -6,6 +6,7 @@ import io.coordkit.samples.proto.BranchState;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -91,6 +92,11 @@ public final class OrderFeed implements CoordObserver, AutoCloseable {
         return new WatchedBranch(participant, this);
     }
 
+    /** Returns the observer for TCC transactions, which also follows this service's own participant. */
+    public CoordObserver withOwnBranch() {
+        return new OwnBranch(this);
+    }
+
     void calls(BranchCall call) {
         BranchState state = switch (call.operation()) {
             case TRY, CAN_COMMIT -> BranchState.TRYING;
@@ -102,14 +108,20 @@ public final class OrderFeed implements CoordObserver, AutoCloseable {
     }
 
     void answered(BranchCall call, BranchReply reply) {
-        BranchState state = switch (call.operation()) {
-            case TRY, CAN_COMMIT, PRE_COMMIT ->
-                // A participant that refuses has reserved nothing.
-                reply instanceof BranchReply.Refused ? BranchState.BRANCH_CANCELLED : BranchState.TRIED;
+        BranchState done = after(call.operation());
+        // A participant that refuses has reserved nothing.
+        BranchState state =
+                done == BranchState.TRIED && reply instanceof BranchReply.Refused ? BranchState.BRANCH_CANCELLED : done;
+        change(call.gid(), false, order -> order.answered(call.participant(), state));
+    }
+
+    /** The state of a branch after a successful call. */
+    static BranchState after(Operation operation) {
+        return switch (operation) {
+            case TRY, CAN_COMMIT, PRE_COMMIT -> BranchState.TRIED;
             case CONFIRM -> BranchState.CONFIRMED;
             case CANCEL -> BranchState.BRANCH_CANCELLED;
         };
-        change(call.gid(), false, order -> order.answered(call.participant(), state));
     }
 
     void failed(BranchCall call) {
@@ -117,7 +129,7 @@ public final class OrderFeed implements CoordObserver, AutoCloseable {
     }
 
     /** @param begins whether an order that is not known yet is followed from now on */
-    private void change(String gid, boolean begins, Consumer<OrderProgress> change) {
+    void change(String gid, boolean begins, Consumer<OrderProgress> change) {
         if (!gid.startsWith(gidPrefix)) {
             return;
         }
