@@ -25,8 +25,9 @@ class PostgreSqlTwoPhaseTest extends TwoPhaseContract {
         return "";
     }
 
+    /** PostgreSQL 13 notices a closed connection only after the statement, so there it must end by itself. */
     @Override
     String sleep(XADataSource database) {
-        return "SELECT pg_sleep(600)";
+        return "SELECT pg_sleep(CASE WHEN current_setting('server_version_num')::int < 140000 THEN 4 ELSE 600 END)";
     }
 }
