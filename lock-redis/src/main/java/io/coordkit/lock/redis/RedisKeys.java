@@ -62,6 +62,14 @@ final class RedisKeys {
         return new RedisKeys("ck:{" + (crc.getValue() & 0xff) + "}:", name);
     }
 
+    /**
+     * A key that never exists. It has the form of {@link #highWater}, which even a user that is limited to some lock
+     * names may use.
+     */
+    static String unused(int number) {
+        return "ck:{" + (256 + number) + "}:h";
+    }
+
     /** The prefix of all keys in the bucket. Lock names of the same bucket share a cluster slot. */
     String bucket() {
         return bucketPrefix;

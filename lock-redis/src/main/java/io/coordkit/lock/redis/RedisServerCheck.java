@@ -1,23 +1,67 @@
 package io.coordkit.lock.redis;
 
+import static io.coordkit.redis.internal.ScriptCommand.DEL;
+import static io.coordkit.redis.internal.ScriptCommand.GET;
+import static io.coordkit.redis.internal.ScriptCommand.HDEL;
+import static io.coordkit.redis.internal.ScriptCommand.HGET;
+import static io.coordkit.redis.internal.ScriptCommand.HMGET;
+import static io.coordkit.redis.internal.ScriptCommand.HSET;
+import static io.coordkit.redis.internal.ScriptCommand.PEXPIRE;
+import static io.coordkit.redis.internal.ScriptCommand.PEXPIREAT;
+import static io.coordkit.redis.internal.ScriptCommand.PTTL;
+import static io.coordkit.redis.internal.ScriptCommand.SET;
+import static io.coordkit.redis.internal.ScriptCommand.TIME;
+import static io.coordkit.redis.internal.ScriptCommand.ZADD;
+import static io.coordkit.redis.internal.ScriptCommand.ZCOUNT;
+import static io.coordkit.redis.internal.ScriptCommand.ZPOPMIN;
+import static io.coordkit.redis.internal.ScriptCommand.ZRANGE;
+import static io.coordkit.redis.internal.ScriptCommand.ZRANGEBYSCORE;
+import static io.coordkit.redis.internal.ScriptCommand.ZREM;
+import static io.coordkit.redis.internal.ScriptCommand.ZSCORE;
+
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.redis.internal.CommandCheck;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
-import io.coordkit.redis.internal.RedisScript;
 import io.coordkit.redis.internal.RedisSuitability;
+import io.coordkit.redis.internal.ScriptCommand;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks whether a Redis server is suitable for locks and fences. */
 final class RedisServerCheck {
     private static final Logger log = LoggerFactory.getLogger(RedisServerCheck.class);
+    private static final CommandCheck COMMANDS = new CommandCheck(
+            "locks",
+            List.of(TIME, GET, SET, DEL, ZPOPMIN),
+            List.of(
+                    PTTL,
+                    PEXPIRE,
+                    PEXPIREAT,
+                    ZADD,
+                    ZREM,
+                    ZSCORE,
+                    ZCOUNT,
+                    ZRANGE,
+                    ZRANGEBYSCORE,
+                    HGET,
+                    HMGET,
+                    HSET,
+                    HDEL));
+
+    /** Each server of a cluster has its own users. This number of keys reaches all primaries of a small cluster. */
+    private static final int KEYS_IN_CLUSTER = 16;
 
     private RedisServerCheck() {}
 
@@ -25,19 +69,40 @@ final class RedisServerCheck {
      * Checks each primary. Refuses a server that is older than 6.2. Also refuses a server that may evict locks, unless
      * {@code evictionAllowed} is set.
      *
-     * @throws BackendUnreachableException if a primary does not answer
+     * @throws BackendUnreachableException if a primary does not answer, or refuses a command that every lock needs
      */
     static void require(RedisConnection redis, boolean evictionAllowed) {
+        Set<ScriptCommand> refused;
         Collection<RedisInfo> infos;
         try {
-            join(redis.evalOnPrimaries(
-                    RedisScript.load(RedisServerCheck.class, "ready").text()));
+            refused = refusedCommands(redis);
             infos = differentInfos(redis);
         } catch (BackendUnreachableException e) {
             throw new BackendUnreachableException(
                     "Redis did not answer at start: " + RedisFailure.reason(e), e.getCause());
         }
         infos.forEach(info -> RedisSuitability.requireForLocks(info, evictionAllowed, log::warn));
+        COMMANDS.judge(refused).ifPresent(reason -> {
+            throw new BackendUnreachableException(reason, null);
+        });
+    }
+
+    private static Set<ScriptCommand> refusedCommands(RedisConnection redis) {
+        List<CompletionStage<Set<ScriptCommand>>> answers = IntStream.range(0, redis.isCluster() ? KEYS_IN_CLUSTER : 1)
+                .mapToObj(number -> COMMANDS.refused(redis, RedisKeys.unused(number)))
+                .toList();
+        Set<ScriptCommand> refused = EnumSet.noneOf(ScriptCommand.class);
+        for (CompletionStage<Set<ScriptCommand>> answer : answers) {
+            try {
+                refused.addAll(join(answer));
+            } catch (BackendUnreachableException e) {
+                // A cluster that has lost a shard still serves the locks of the others.
+                if (!redis.isCluster() || RedisFailure.isRefusedCommand(RedisFailure.reason(e))) {
+                    throw e;
+                }
+            }
+        }
+        return refused;
     }
 
     /** Asks all primaries. Leaves out those with the same version and settings as another one. */

@@ -19,9 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
-import org.redisson.config.Config;
 
 /** Applications that share a Redis by the setting {@code key-prefix}. */
 class RedisKeyPrefixTest {
@@ -58,12 +56,7 @@ class RedisKeyPrefixTest {
 
     @Test
     void applicationsClient_appliesItsNameMapperBeforePrefix() throws Exception {
-        Config config = new Config();
-        config.setNameMapper(new RedissonWakeupsTest.Prefix("mapped:"))
-                .useSingleServer()
-                .setAddress(server.uri())
-                .setConnectionMinimumIdleSize(1);
-        RedissonClient redisson = Redisson.create(config);
+        RedissonClient redisson = RedissonWakeupsTest.redisson(server, "mapped:");
         Settings settings = settings(Map.of("key-prefix", "shop")).withClients(Map.of("redis", redisson));
         try (LockClient holder = Locks.open("app:redis", settings, CoordObserver.NONE);
                 LockClient waiter = Locks.open("app:redis", settings, CoordObserver.NONE)) {

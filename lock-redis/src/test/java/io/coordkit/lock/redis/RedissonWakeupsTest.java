@@ -14,6 +14,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisSentinels;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
-import org.redisson.config.NameMapper;
+import org.redisson.config.SingleServerConfig;
 
 /** Wake-ups through Redisson clients of the caller. Polling would take 200 s. */
 class RedissonWakeupsTest {
@@ -47,7 +48,7 @@ class RedissonWakeupsTest {
         try (LockClient mine = connect(LONG_TTL);
                 LockClient other = connect(LONG_TTL)) {
             Hold held = mine.mutex("dead").acquire(PATIENCE);
-            RedissonClient redisson = redisson(NameMapper.direct());
+            RedissonClient redisson = redisson(server, "");
             for (int i = 0; i < 20; i++) {
                 RedisLockBackend crashed = RedisLockBackend.over(RedissonConnection.using(redisson), () -> {}, false);
                 crashed.stand("dead", LONG_TTL, () -> {})
@@ -64,10 +65,12 @@ class RedissonWakeupsTest {
 
     @Test
     void callersNameMapper_appliesToWakeUps() throws Exception {
-        RedissonClient redisson = redisson(new Prefix("app1:"));
+        RedissonClient redisson = redisson(server, "app1:");
         try (LockClient mine = using(redisson);
                 LockClient other = using(redisson)) {
             Hold held = mine.mutex("mapped").acquire(PATIENCE);
+            assertThat(server.command("KEYS", "*:l:mapped"))
+                    .isEqualTo("app1:" + RedisKeys.of("mapped").lock());
             CompletableFuture<Hold> waiting = waiter(other, "mapped");
             held.close();
             waiting.get(FAR_BELOW_ANY_POLLING.toMillis(), TimeUnit.MILLISECONDS).close();
@@ -117,21 +120,19 @@ class RedissonWakeupsTest {
         }
     }
 
-    record Prefix(String text) implements NameMapper {
-        @Override
-        public String map(String name) {
-            return text + name;
-        }
-
-        @Override
-        public String unmap(String name) {
-            return name.substring(text.length());
-        }
-    }
-
-    private static RedissonClient redisson(NameMapper mapper) {
+    /** Sets the NameMapper by reflection, because Redisson 3 has another type for it, and another place. */
+    static RedissonClient redisson(RedisServer server, String prefix) throws ReflectiveOperationException {
         Config config = new Config();
-        config.setNameMapper(mapper).useSingleServer().setAddress(server.uri());
+        SingleServerConfig single = config.useSingleServer().setAddress(server.uri());
+        Class<?> type = SingleServerConfig.class.getMethod("getNameMapper").getReturnType();
+        Object mapper = Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, names) -> method.getName().equals("map")
+                        ? prefix + names[0]
+                        : names[0].toString().substring(prefix.length()));
+        Object place = type.getPackageName().equals("org.redisson.api") ? single : config;
+        place.getClass().getMethod("setNameMapper", type).invoke(place, mapper);
         return Redisson.create(config);
     }
 

@@ -1,7 +1,25 @@
 package io.coordkit.lock.redlock;
 
+import static io.coordkit.redis.internal.ScriptCommand.DEL;
+import static io.coordkit.redis.internal.ScriptCommand.GET;
+import static io.coordkit.redis.internal.ScriptCommand.HDEL;
+import static io.coordkit.redis.internal.ScriptCommand.HMGET;
+import static io.coordkit.redis.internal.ScriptCommand.HSET;
+import static io.coordkit.redis.internal.ScriptCommand.PEXPIRE;
+import static io.coordkit.redis.internal.ScriptCommand.PEXPIREAT;
+import static io.coordkit.redis.internal.ScriptCommand.PTTL;
+import static io.coordkit.redis.internal.ScriptCommand.SET;
+import static io.coordkit.redis.internal.ScriptCommand.TIME;
+import static io.coordkit.redis.internal.ScriptCommand.ZADD;
+import static io.coordkit.redis.internal.ScriptCommand.ZCOUNT;
+import static io.coordkit.redis.internal.ScriptCommand.ZPOPMIN;
+import static io.coordkit.redis.internal.ScriptCommand.ZREM;
+import static io.coordkit.redis.internal.ScriptCommand.ZREMRANGEBYSCORE;
+import static io.coordkit.redis.internal.ScriptCommand.ZSCORE;
+
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.redis.internal.CommandCheck;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
@@ -11,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -23,6 +42,10 @@ import org.slf4j.LoggerFactory;
 final class NodeCheck {
     private static final Logger log = LoggerFactory.getLogger(NodeCheck.class);
     private static final int OF_FITNESS = 3;
+    private static final CommandCheck COMMANDS = new CommandCheck(
+            "locks",
+            List.of(TIME, HMGET, GET, SET, DEL, ZREM),
+            List.of(ZREMRANGEBYSCORE, ZPOPMIN, PTTL, PEXPIRE, PEXPIREAT, ZADD, ZSCORE, ZCOUNT, HSET, HDEL));
 
     private final RedisScript inspect;
     private final List<String> rules;
@@ -40,27 +63,22 @@ final class NodeCheck {
      * This waiting time begins at the first check.
      *
      * @throws ConfigurationException if the server is unsuitable. The message says what to change
-     * @throws BackendUnreachableException if the server does not answer
+     * @throws BackendUnreachableException if the server does not answer, or refuses a command that every vote needs.
+     *     The other nodes may still be a majority
      */
     void require(String node, RedisConnection redis) {
         if (!redis.isSingleServer()) {
             throw new ConfigurationException("Redlock node " + node + " must be a single server without failover. A"
                     + " replica that becomes the primary may lack votes of the old primary");
         }
-        List<Object> report;
-        try {
-            report = inspect.run(redis, List.of(RedlockKeys.MARKER), rules)
-                    .toCompletableFuture()
-                    .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            throw new BackendUnreachableException(RedisFailure.reason(e), e.getCause());
-        }
+        COMMANDS.judge(await(COMMANDS.refused(redis, RedlockKeys.UNUSED))).ifPresent(reason -> {
+            throw new BackendUnreachableException(reason, null);
+        });
+        List<Object> report = await(inspect.run(redis, List.of(RedlockKeys.MARKER), rules));
         if (report.size() == 1) {
             throw new ConfigurationException("Redlock node " + node + " refuses INFO inside scripts (" + report.get(0)
-                    + "). The scripts need it to detect a restart of the node. Give this user the right +info. Redis"
-                    + " Cloud and Redis Software never allow INFO inside scripts, so they cannot be nodes: use"
-                    + " lock-redis");
+                    + "). The scripts need it to detect a restart of the node. Give this user the right +info. If"
+                    + " the server never allows INFO inside scripts, use lock-redis");
         }
         RedisSuitability.requireForRedlock(
                 node,
@@ -80,6 +98,16 @@ final class NodeCheck {
                         + redis.nameInRedis(RedlockKeys.MARKER) + " on every node");
             }
             log.info("Redlock node {}: {}", node, refusal);
+        }
+    }
+
+    private <T> T await(CompletionStage<T> answer) {
+        try {
+            return answer.toCompletableFuture()
+                    .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw new BackendUnreachableException(RedisFailure.reason(e), e.getCause());
         }
     }
 }

@@ -40,6 +40,9 @@ final class RedlockKeys {
     /** A pattern that matches all keys and channels. */
     static final String ALL = "ckr:*";
 
+    /** A key that never exists: the highest value of a bucket after the last one. */
+    static final String UNUSED = "ckr:256:h";
+
     static final String MARKER = "ckr:node";
     static final String CHANNEL_PREFIX = "ckr:w:";
     private static final Pattern LOCK = Pattern.compile("ckr:[0-9]+:l:(.*)", Pattern.DOTALL);

@@ -36,7 +36,7 @@ import org.redisson.api.RedissonClient;
  * {@code docs/how-it-works/redlock.md} explains why the algorithm is correct.
  *
  * <p>A node must not be part of a replication with failover, and all clients must use the same nodes. The nodes must
- * allow the command {@code INFO} inside scripts, which Redis Cloud and Redis Software do not. A user with an access
+ * allow the command {@code INFO} inside scripts. A user with an access
  * control list needs the rights {@code ~ckr:* &ckr:* +@read +@write +@scripting +@pubsub +@connection +info +time}.
  *
  * <h2>Addresses and settings</h2>

@@ -114,7 +114,6 @@ class RedlockStartTest {
         servers.forEach(RedisServer::close);
     }
 
-    /** Redis Cloud does this. It allows INFO only outside of scripts. */
     @Test
     void nodeWithoutInfoInScripts_isRefused() {
         nodes.server(1).command("ACL", "SETUSER", "blind", "on", ">secret", "~*", "&*", "+@all", "-info");

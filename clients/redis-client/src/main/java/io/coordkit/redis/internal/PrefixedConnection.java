@@ -59,11 +59,6 @@ public final class PrefixedConnection implements RedisConnection {
     }
 
     @Override
-    public CompletionStage<Void> evalOnPrimaries(String text) {
-        return redis.evalOnPrimaries(text);
-    }
-
-    @Override
     public CompletionStage<List<RedisInfo>> infoOfPrimaries() {
         return redis.infoOfPrimaries();
     }

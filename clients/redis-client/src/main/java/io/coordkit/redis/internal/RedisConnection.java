@@ -31,12 +31,9 @@ public interface RedisConnection extends RedisAccess {
         DIGEST
     }
 
-    /** Runs a script without keys on every primary. */
-    CompletionStage<Void> evalOnPrimaries(String text);
-
     /**
      * Returns what each primary reports with the command {@code INFO} about its version and its memory settings. The
-     * values are empty if the server refuses the command. The command is sent directly, because managed services refuse
+     * values are empty if the server refuses the command. The command is sent directly, because a server may refuse
      * it inside scripts.
      */
     CompletionStage<List<RedisInfo>> infoOfPrimaries();

@@ -23,6 +23,11 @@ public final class RedisFailure {
         return reason.startsWith("WRONGPASS") || reason.startsWith("NOAUTH") || reason.contains("AUTH <password>");
     }
 
+    /** Whether Redis has answered that it does not run a command, or not for this user. */
+    public static boolean isRefusedCommand(String reason) {
+        return reason.startsWith("NOPERM ") || reason.startsWith("ERR ");
+    }
+
     /** Whether Redis does not know the script that a call has named by its digest. */
     public static boolean isUnknownScript(Throwable failure) {
         return reason(failure).startsWith("NOSCRIPT");

@@ -49,7 +49,7 @@ public final class RedisScript {
         }
     }
 
-    /** The full text, for {@link RedisConnection#evalOnPrimaries}. */
+    /** The full text, for {@link ScriptForm#TEXT}. */
     public String text() {
         return text;
     }

@@ -23,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -33,7 +32,6 @@ final class LettuceConnection implements RedisConnection {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
     private static final int KEYS_PER_SCAN = 1_000;
-    private static final Pattern REFUSAL = Pattern.compile("NOPERM |ERR ");
 
     private final LettuceTopology topology;
     private final Duration limit;
@@ -96,12 +94,6 @@ final class LettuceConnection implements RedisConnection {
     }
 
     @Override
-    public CompletionStage<Void> evalOnPrimaries(String text) {
-        return onPrimaries(primary -> primary.async().<List<Object>>eval(text, ScriptOutputType.MULTI))
-                .thenAccept(answers -> {});
-    }
-
-    @Override
     public CompletionStage<List<RedisInfo>> infoOfPrimaries() {
         return onPrimaries(primary -> info(primary, "server").thenCombine(info(primary, "memory"), RedisInfo::with));
     }
@@ -118,10 +110,9 @@ final class LettuceConnection implements RedisConnection {
     }
 
     private static CompletionStage<RedisInfo> unlessRefused(CompletionStage<RedisInfo> answer) {
-        return answer.exceptionallyCompose(
-                failure -> REFUSAL.matcher(LettuceFailure.reason(failure)).lookingAt()
-                        ? CompletableFuture.completedStage(RedisInfo.parse())
-                        : CompletableFuture.failedStage(failure));
+        return answer.exceptionallyCompose(failure -> RedisFailure.isRefusedCommand(LettuceFailure.reason(failure))
+                ? CompletableFuture.completedStage(RedisInfo.parse())
+                : CompletableFuture.failedStage(failure));
     }
 
     private <T> CompletionStage<List<T>> onPrimaries(

@@ -1,6 +1,14 @@
 package io.coordkit.id.redis;
 
+import static io.coordkit.redis.internal.ScriptCommand.HGET;
+import static io.coordkit.redis.internal.ScriptCommand.HGETALL;
+import static io.coordkit.redis.internal.ScriptCommand.HINCRBY;
+import static io.coordkit.redis.internal.ScriptCommand.HMGET;
+import static io.coordkit.redis.internal.ScriptCommand.HSET;
+import static io.coordkit.redis.internal.ScriptCommand.TIME;
+
 import io.coordkit.ConfigurationException;
+import io.coordkit.redis.internal.CommandCheck;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisInfo;
 import io.coordkit.redis.internal.RedisSuitability;
@@ -12,25 +20,37 @@ import org.slf4j.LoggerFactory;
 final class RedisIdChecks {
     private static final Logger log = LoggerFactory.getLogger(RedisIdChecks.class);
     private static final IdScript INSPECT = IdScript.load("inspect");
+    private static final CommandCheck OF_WORKERS =
+            new CommandCheck("worker numbers", List.of(TIME, HGETALL, HGET, HSET), List.of());
+    private static final CommandCheck OF_RANGES =
+            new CommandCheck("id ranges", List.of(HMGET, HINCRBY, HSET), List.of());
 
     private RedisIdChecks() {}
 
     /**
-     * Refuses a server that does not allow the command {@code INFO} inside scripts. The scripts need it to detect a
+     * Refuses a server that does not allow these commands and {@code INFO} inside scripts. The latter detects a
      * restart of Redis. After a restart, the data may be older than the ids that were already issued.
      *
      * @return the server's report, which has its memory settings
      * @throws io.coordkit.BackendUnreachableException if the server does not answer
      */
-    static RedisInfo requireInfo(RedisConnection redis, String key) {
+    private static RedisInfo requireCommands(RedisConnection redis, String key, CommandCheck commands) {
+        commands.judge(IdScript.await(commands.refused(redis, key))).ifPresent(reason -> {
+            throw new ConfigurationException(reason);
+        });
         List<Object> reply = INSPECT.run(redis, key);
         if (reply.size() > 1) {
             throw new ConfigurationException(
                     "Redis refuses INFO inside scripts (" + reply.get(1) + "). Ids need it to detect restarts of Redis."
-                            + " Give this user the right +info. Redis Cloud and Redis Software never allow INFO inside"
-                            + " scripts, so they cannot store ids: use a database, etcd or ZooKeeper");
+                            + " Give this user the right +info. If the server never allows INFO inside scripts,"
+                            + " use a database, etcd or ZooKeeper");
         }
         return RedisInfo.parse(String.valueOf(reply.get(0)));
+    }
+
+    /** Refuses a server that does not allow the commands for worker numbers. */
+    static void requireForWorkers(RedisConnection redis, String key) {
+        var unused = requireCommands(redis, key, OF_WORKERS);
     }
 
     /**
@@ -38,7 +58,7 @@ final class RedisIdChecks {
      * such keys.
      */
     static void requireForRanges(RedisConnection redis, String key) {
-        RedisSuitability.requireForRanges(requireInfo(redis, key), log::warn);
+        RedisSuitability.requireForRanges(requireCommands(redis, key, OF_RANGES), log::warn);
         if (redis.isCluster()) { // the script has run on only one of the primaries
             IdScript.await(redis.infoOfPrimaries()).forEach(info -> RedisSuitability.requireForRanges(info, log::warn));
         }

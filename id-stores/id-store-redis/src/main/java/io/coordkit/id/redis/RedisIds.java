@@ -34,8 +34,8 @@ import org.redisson.api.RedissonClient;
  * {@code maxmemory-policy} that begins with {@code allkeys}. Worker numbers are allowed there: if a record is evicted,
  * its generator pauses, but no id repeats.
  *
- * <p>Scripts use the command {@code INFO} to detect a restart of Redis. Servers that refuse {@code INFO} in scripts,
- * such as Redis Cloud and Redis Software, cannot be used.
+ * <p>Scripts use the command {@code INFO} to detect a restart of Redis. Servers that refuse {@code INFO} in scripts
+ * cannot be used.
  *
  * <p>Thread-safe.
  *

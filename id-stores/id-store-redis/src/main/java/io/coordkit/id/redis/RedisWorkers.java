@@ -41,7 +41,7 @@ final class RedisWorkers implements WorkerRecords {
 
     /** Creates an instance after Redis has answered. */
     static RedisWorkers over(RedisConnection redis, Runnable onClose) {
-        var unused = RedisIdChecks.requireInfo(redis, key("any"));
+        RedisIdChecks.requireForWorkers(redis, key("any"));
         return new RedisWorkers(redis, onClose);
     }
 

@@ -35,7 +35,6 @@ class RedisIdChecksTest {
         }
     }
 
-    /** Redis Cloud does this. It allows INFO outside scripts. */
     @Test
     void aServerThatRefusesInfoInsideScriptsIsRefused() {
         try (RedisServer server = RedisServer.start()) {

@@ -5,4 +5,4 @@ local function try(...)
   local reply = redis.pcall(...)
   return type(reply) == 'table' and reply.err or ''
 end
-return {try('EXISTS', KEYS[1]), try('PEXPIRE', KEYS[1], 1), try('TIME'), try('INFO', 'server'), try('PUBLISH', KEYS[1], '')}
+return {try('GET', KEYS[1]), try('PEXPIRE', KEYS[1], 1), try('TIME'), try('INFO', 'server'), try('PUBLISH', KEYS[1], '')}

@@ -3,8 +3,6 @@ package io.coordkit.redis.redisson.internal;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.redis.internal.TlsProbe;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.HashedWheelTimer;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.reflect.Field;
@@ -47,8 +45,7 @@ final class OwnRedisson {
      */
     static RedissonClient create(Config config, int threads, List<String> uris) {
         // Netty's event loops need threads of Netty's own class for their buffer caches.
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory("redisson-netty", true), NioIoHandler.newFactory());
+        EventLoopGroup loops = RedissonVersion.eventLoops(threads, new DefaultThreadFactory("redisson-netty", true));
         ExecutorService workers =
                 Executors.newFixedThreadPool(threads, Threads.ofOpener().factory("redisson"));
         config.setEventLoopGroup(loops).setExecutor(workers).setLazyInitialization(true);
@@ -101,10 +98,7 @@ final class OwnRedisson {
      * reported at once instead of as a timeout.
      */
     private static void connect(Redisson redisson, List<String> uris) {
-        FutureTask<Integer> connecting = new FutureTask<>(() -> redisson.getCommandExecutor()
-                .getConnectionManager()
-                .getEntrySet()
-                .size());
+        FutureTask<?> connecting = new FutureTask<>(() -> RedissonVersion.connect(redisson), true);
         Thread thread = Threads.ofOpener().start("redisson-connect", connecting);
         try {
             if (!isDone(connecting, FIRST_CHECK)) {

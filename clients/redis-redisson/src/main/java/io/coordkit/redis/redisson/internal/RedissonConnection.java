@@ -35,7 +35,6 @@ import org.redisson.config.SubscriptionMode;
 /** Calls Redis through a Redisson client. Thread-safe. */
 public final class RedissonConnection implements RedisConnection {
     private static final int KEYS_PER_SCAN = 1_000;
-    private static final Pattern REFUSAL = Pattern.compile("NOPERM |ERR ");
     private static final Pattern CREDENTIALS = Pattern.compile("//.*@");
 
     private final RedissonClient redisson;
@@ -53,6 +52,7 @@ public final class RedissonConnection implements RedisConnection {
 
     /** Uses the caller's own Redisson client, which the caller closes. */
     public static RedissonConnection using(RedissonClient redisson) {
+        RedissonVersion.requireSupported();
         return new RedissonConnection(redisson, false);
     }
 
@@ -92,10 +92,9 @@ public final class RedissonConnection implements RedisConnection {
         List<Object> keyObjects = List.copyOf(keys);
         Object[] values = arguments.toArray();
         Supplier<CompletionStage<List<Object>>> call = () -> switch (form) {
-            case TEXT ->
-                scripts.evalAsync(RScript.Mode.READ_WRITE, script, RScript.ReturnType.LIST, keyObjects, values);
+            case TEXT -> scripts.evalAsync(RScript.Mode.READ_WRITE, script, RedissonVersion.LIST, keyObjects, values);
             case DIGEST ->
-                scripts.evalShaAsync(RScript.Mode.READ_WRITE, script, RScript.ReturnType.LIST, keyObjects, values);
+                scripts.evalShaAsync(RScript.Mode.READ_WRITE, script, RedissonVersion.LIST, keyObjects, values);
         };
         return converting(call).exceptionallyCompose(failure -> {
             if (RedisFailure.isFromReplica(failure)) {
@@ -122,14 +121,6 @@ public final class RedissonConnection implements RedisConnection {
         }
         return answer.exceptionallyCompose(
                 failure -> CompletableFuture.failedStage(RedissonFailure.converted(failure)));
-    }
-
-    @Override
-    public CompletionStage<Void> evalOnPrimaries(String text) {
-        Function<Collection<List<Object>>, List<Object>> ignored = answers -> List.of();
-        return converting(() -> redisson.getScript(StringCodec.INSTANCE)
-                .evalAsync(RScript.Mode.READ_WRITE, text, RScript.ReturnType.LIST, ignored)
-                .thenAccept(answers -> {}));
     }
 
     @Override
@@ -173,10 +164,9 @@ public final class RedissonConnection implements RedisConnection {
     }
 
     private static CompletionStage<RedisInfo> unlessRefused(CompletionStage<Map<String, String>> answer) {
-        return answer.exceptionallyCompose(failure ->
-                        REFUSAL.matcher(RedissonFailure.reason(failure)).lookingAt()
-                                ? CompletableFuture.completedStage(Map.of())
-                                : CompletableFuture.failedStage(failure))
+        return answer.exceptionallyCompose(failure -> RedisFailure.isRefusedCommand(RedissonFailure.reason(failure))
+                        ? CompletableFuture.completedStage(Map.of())
+                        : CompletableFuture.failedStage(failure))
                 .thenApply(RedisInfo::new);
     }
 

@@ -40,9 +40,8 @@ final class RedissonLogins implements NettyHook {
         if (servers.password().isEmpty() && !ofSentinels) {
             return;
         }
-        config.setUsername(servers.user().orElse(null))
-                .setPassword(OF_SERVERS)
-                .setNettyHook(new RedissonLogins(servers, sentinels));
+        RedissonVersion.setLogin(config, servers.user().orElse(null), OF_SERVERS);
+        config.setNettyHook(new RedissonLogins(servers, sentinels));
         if (config.isSentinelConfig()) {
             SentinelServersConfig atSentinels = config.useSentinelServers();
             sentinels.user().ifPresent(atSentinels::setSentinelUsername);

@@ -1,7 +1,6 @@
 package io.coordkit.redis.redisson.internal;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.ConnectionOptions.Limits;
@@ -49,7 +48,7 @@ final class RedissonOpener {
 
     private static Config config(RedisAddress address, ConnectionOptions options) {
         Limits limits = options.limits();
-        Config config = config(options.tls(), limits);
+        Config config = config(limits);
         String[] uris = address.uris().toArray(String[]::new);
         switch (address.topology()) {
             case STANDALONE ->
@@ -69,15 +68,14 @@ final class RedissonOpener {
                         .setMasterName(address.masterName())
                         .setDatabase(address.database());
         }
+        RedissonVersion.setTls(config, options.tls());
         RedissonLogins.apply(config, address.login(), options.sentinelLogin());
         return config;
     }
 
-    private static Config config(TlsSettings tls, Limits limits) {
+    private static Config config(Limits limits) {
         Config config = new Config();
         config.setCodec(StringCodec.INSTANCE).setThreads(limits.threads());
-        tls.trust().ifPresent(config::setSslTrustManagerFactory);
-        tls.keys().ifPresent(config::setSslKeyManagerFactory);
         return config;
     }
 
@@ -110,12 +108,13 @@ final class RedissonOpener {
     private static Optional<String> reasonOfSentinels(RedisAddress address, ConnectionOptions options) {
         Set<String> reasons = new LinkedHashSet<>();
         for (String uri : address.uris()) {
-            Config config = config(options.tls(), options.limits());
+            Config config = config(options.limits());
             common(config.useSingleServer(), options.limits())
                     .setAddress(uri)
                     .setConnectionMinimumIdleSize(1)
                     .setConnectionPoolSize(1)
                     .setSubscriptionConnectionMinimumIdleSize(0);
+            RedissonVersion.setTls(config, options.tls());
             RedissonLogins.apply(config, options.sentinelLogin(), Credentials.NONE);
             try {
                 OwnRedisson.close(OwnRedisson.create(config, options.limits().threads(), List.of(uri)));
@@ -127,11 +126,5 @@ final class RedissonOpener {
             }
         }
         return reasons.isEmpty() ? Optional.empty() : Optional.of("its sentinels: " + String.join("; ", reasons));
-    }
-
-    static Optional<RedisConnection> using(Object client) {
-        return client instanceof RedissonClient redisson
-                ? Optional.of(RedissonConnection.using(redisson))
-                : Optional.empty();
     }
 }

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.redisson.Redisson;
-import org.redisson.api.RScript;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.RedisConnection;
 import org.redisson.client.codec.StringCodec;
@@ -35,13 +35,15 @@ final class RedissonPipeline {
     /** In a smaller pool, Redisson shares connections by itself, and the application could need the borrowed one. */
     private static final int SMALLEST_POOL = 10;
 
-    private final RedisCommand<?> evalSha = new RedisCommand<>(RScript.ReturnType.LIST.getCommand(), "EVALSHA");
+    private final RedisCommand<?> evalSha = new RedisCommand<>(RedissonVersion.LIST.getCommand(), "EVALSHA");
     private final Map<MasterSlaveEntry, Loan> loans = new ConcurrentHashMap<>();
     private final ConnectionManager manager;
     private final ServiceManager services;
+    private final UnaryOperator<String> nameMapper;
 
-    private RedissonPipeline(ConnectionManager manager) {
-        this.manager = manager;
+    private RedissonPipeline(Redisson redisson) {
+        this.nameMapper = RedissonVersion.nameMapper(redisson);
+        this.manager = redisson.getCommandExecutor().getConnectionManager();
         this.services = manager.getServiceManager();
     }
 
@@ -52,7 +54,7 @@ final class RedissonPipeline {
         }
         MasterSlaveServersConfig config = redisson.getServiceManager().getConfig();
         return config.getMasterConnectionPoolSize() >= SMALLEST_POOL && config.getRetryAttempts() > 0
-                ? Optional.of(new RedissonPipeline(redisson.getCommandExecutor().getConnectionManager()))
+                ? Optional.of(new RedissonPipeline(redisson))
                 : Optional.empty();
     }
 
@@ -61,7 +63,7 @@ final class RedissonPipeline {
         if (keys.isEmpty() || services.isShuttingDown()) {
             return Optional.empty();
         }
-        List<String> names = keys.stream().map(services.getNameMapper()::map).toList();
+        List<String> names = keys.stream().map(nameMapper).toList();
         List<Object> parameters = new ArrayList<>(List.of(digest, names.size()));
         parameters.addAll(names);
         parameters.addAll(arguments);

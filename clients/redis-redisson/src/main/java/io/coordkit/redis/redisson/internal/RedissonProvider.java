@@ -5,6 +5,7 @@ import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClientProvider;
 import io.coordkit.redis.internal.RedisConnection;
 import java.util.Optional;
+import org.redisson.api.RedissonClient;
 
 /** Opens connections through Redisson. This class can be loaded without Redisson. */
 public final class RedissonProvider implements RedisClientProvider {
@@ -29,11 +30,14 @@ public final class RedissonProvider implements RedisClientProvider {
 
     @Override
     public RedisConnection open(RedisAddress address, ConnectionOptions options) {
+        RedissonVersion.requireSupported();
         return RedissonOpener.open(address, options);
     }
 
     @Override
     public Optional<RedisConnection> using(Object client) {
-        return isAvailable() ? RedissonOpener.using(client) : Optional.empty();
+        return isAvailable() && client instanceof RedissonClient redisson
+                ? Optional.of(RedissonConnection.using(redisson))
+                : Optional.empty();
     }
 }
