@@ -13,7 +13,7 @@ public enum LockGuarantee {
     SURVIVES_NODE_LOSS,
     /**
      * With {@link LockOptions#fair}, the waiters of all processes get a lock in the order of their requests to the
-     * store.
+     * store. The store decides the order of requests that are under way at the same time, even from one client.
      */
     FAIR,
     /**

@@ -11,7 +11,7 @@ import java.util.List;
  * {@code switch} a default branch.
  */
 public enum DatabaseKind {
-    /** MySQL 8 or later, or MariaDB 10.6 or later, with the storage engine InnoDB. */
+    /** MySQL 8 or later, or MariaDB 10.11 or later, with the storage engine InnoDB. */
     MYSQL,
 
     /** H2 2.x in its default mode, which is called REGULAR. */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 @Deprecated(since = "0.1.0")
 public enum SqlDialect {
-    /** MySQL 8 or later, or MariaDB 10.6 or later, with the storage engine InnoDB. */
+    /** MySQL 8 or later, or MariaDB 10.11 or later, with the storage engine InnoDB. */
     MYSQL(DatabaseKind.MYSQL),
     /** H2 2.x in its default mode, which is called REGULAR. */
     H2(DatabaseKind.H2);

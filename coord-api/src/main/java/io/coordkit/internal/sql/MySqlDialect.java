@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MySQL 8 or later, and MariaDB 10.6 or later, with the storage engine InnoDB. {@link io.coordkit.sql.CommitDurability}
+ * MySQL 8 or later, and MariaDB 10.11 or later, with the storage engine InnoDB. {@link io.coordkit.sql.CommitDurability}
  * explains the settings for durable commits.
  */
 enum MySqlDialect implements Dialect {

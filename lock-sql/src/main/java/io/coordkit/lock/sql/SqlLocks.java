@@ -10,7 +10,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Creates clients for locks in a database: PostgreSQL 13, MySQL 8, MariaDB 10.6 or H2 2, or a later version.
+ * Creates clients for locks in a database: PostgreSQL 13, MySQL 8, MariaDB 10.11 or H2 2, or a later version.
  *
  * <p>Each lock is a row of the table {@code coordkit_lock}. The table is created if it does not exist. If the account
  * may not create it, the exception's message contains the SQL for an administrator. Only the database's clock is used.

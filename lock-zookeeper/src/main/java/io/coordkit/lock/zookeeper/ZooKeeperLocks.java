@@ -10,7 +10,7 @@ import io.coordkit.zookeeper.internal.ZooKeeperAddress;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Creates clients for locks on ZooKeeper, through the client library Curator. ZooKeeper must be version 3.6 or later.
+ * Creates clients for locks on ZooKeeper, through the client library Curator. ZooKeeper must be version 3.8 or later.
  * Each lock request is an ephemeral sequential node, and the node with the lowest number holds the lock.
  *
  * <p>Locks remain available if the ensemble loses a minority of its servers. Acquiring a free lock takes one round

@@ -8,7 +8,7 @@ import javax.sql.XADataSource;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * A database for two-phase commits: PostgreSQL 13 or later, MySQL 8 or later, MariaDB 10.6 or later, or embedded H2. On
+ * A database for two-phase commits: PostgreSQL 13 or later, MySQL 8 or later, MariaDB 10.11 or later, or embedded H2. On
  * MySQL, the account needs the right {@code XA_RECOVER_ADMIN} to list prepared branches. On PostgreSQL, the server
  * needs the setting {@code max_prepared_transactions}, and all processes must use the same account. The coordinators
  * and participants that use this database open the connections. Immutable.

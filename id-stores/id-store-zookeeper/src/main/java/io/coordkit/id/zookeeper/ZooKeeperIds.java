@@ -8,7 +8,7 @@ import org.apache.curator.framework.CuratorFramework;
 
 /**
  * Uses ZooKeeper as the store from which id generators lease their worker numbers, through the client library Curator.
- * ZooKeeper must be version 3.6 or later.
+ * ZooKeeper must be version 3.8 or later.
  *
  * <p><b>Promised:</b> a worker number has one owner at a time, even if the ensemble loses a minority of its servers. A
  * number is free when its owner's session has ended, or when the time that the owner has reserved is over by the

@@ -168,7 +168,8 @@ final class DatabaseChecks {
             String version =
                     sql.connection().getMetaData().getDatabaseProductVersion().replace("5.5.5-", "");
             if (version.matches(tooOld)) {
-                list.problem("Version " + version + " is too old", "Use PostgreSQL 13, MySQL 8, MariaDB 10.6 or later");
+                list.problem(
+                        "Version " + version + " is too old", "Use PostgreSQL 13, MySQL 8, MariaDB 10.11 or later");
             }
         });
     }
