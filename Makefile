@@ -1,7 +1,8 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
+RELEASED = $(shell awk '/^[a-z]/ { print $$1 "@released" }' compatibility/released/tests.txt)
 
-.PHONY: help demo compose-demo check lint test test-platforms maven conformance soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
+.PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -25,7 +26,11 @@ lint: ## check the format, warnings, null safety and the released API; MODULE=lo
 
 test: maven ## test every rule on one server of each kind; MODULE=lock-redis tests one module
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
-	$(if $(MODULE),,WITHOUT_MODULES='@newest|boot3-starter') scripts/run-tests $(MODULE)
+	$(if $(MODULE),,WITHOUT_MODULES='@newest|boot3-starter') scripts/run-tests $(or $(MODULE),'-Dtest.groups=!compatibility')
+
+compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
+	scripts/install-test-servers
+	scripts/run-tests compatibility txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
 test-platforms: ## repeat the starter's tests with Spring Boot 3, and the tests of virtual threads on the newest JDK
 	scripts/install-test-servers
@@ -39,6 +44,7 @@ soak: ## run everything at full size and with new seeds, then make faults and ma
 	scripts/install-test-servers --soak
 	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Dcoordkit.full=true -Dtest.jvm= -Dtest.excludedGroups='conformance|faults'
 	$(if $(SOAK),,scripts/run-tests integrations/coord-spring-boot-starter -Dboot=4.1)
+	$(if $(SOAK),,scripts/run-tests $(RELEASED))
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)
 

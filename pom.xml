@@ -151,6 +151,8 @@
 
     <!-- True for modules that are no library, so that there is no released jar to compare with. -->
     <compatibility.skip>false</compatibility.skip>
+    <!-- The jars of the last release. -->
+    <released.jars>${maven.multiModuleProjectDirectory}/compatibility/released/lib/1d5e86ec</released.jars>
 
     <!-- The JUnit tags to run; see docs/contributors/tests.md. -->
     <test.groups />
@@ -608,7 +610,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/compatibility/released/lib/1d5e86ec/${project.artifactId}.jar</path>
+                <path>${released.jars}/${project.artifactId}.jar</path>
               </file>
             </oldVersion>
             <parameter>
@@ -732,6 +734,35 @@
       <properties>
         <coordkit.servers.skip-missing>false</coordkit.servers.skip-missing>
       </properties>
+    </profile>
+    <!-- For MODULE@released in scripts/test-module: the test kit of the last release replaces the current one. -->
+    <profile>
+      <id>released</id>
+      <properties>
+        <!-- For an example, both are the folder with its released classes. -->
+        <released.classes>${project.build.outputDirectory}</released.classes>
+        <released.tests>${project.build.testOutputDirectory}</released.tests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <classesDirectory>${released.classes}</classesDirectory>
+              <testClassesDirectory>${released.tests}</testClassesDirectory>
+              <classpathDependencyExcludes combine.children="append">
+                <exclude>io.coordkit:coord-testkit</exclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathElements combine.children="append">
+                <element>${released.jars}/coord-testkit.jar</element>
+              </additionalClasspathElements>
+              <reportNameSuffix>released</reportNameSuffix>
+              <tempDir>surefire-released</tempDir>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The tools of scripts/coverage. -->
     <profile>

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -20,14 +21,17 @@ import org.junit.jupiter.params.provider.FieldSource;
  * A released process and a current one share sagas, messages, inbox ids and branches. Then the process that
  * has created the tables is killed, and the other one finishes its work. Each {@link Backlog} has the assertions.
  */
+@Tag("compatibility")
 class BacklogsSideBySideTest {
     private static final String CURRENT = System.getProperty("java.class.path");
 
     private static final List<Arguments> CASES = List.of(
-            Arguments.of(Released.FOURTH, Database.POSTGRESQL),
+            Arguments.of(Released.LAST, Database.POSTGRESQL),
             Arguments.of(Released.THIRD, Database.MARIADB),
             Arguments.of(Released.FOURTH, Database.MARIADB),
-            Arguments.of(Released.THIRD, Database.POSTGRESQL));
+            Arguments.of(Released.THIRD, Database.POSTGRESQL),
+            Arguments.of(Released.FOURTH, Database.POSTGRESQL),
+            Arguments.of(Released.LAST, Database.MARIADB));
     static final List<Arguments> UPGRADED = TestSize.everyNth(4, 0, CASES);
     static final List<Arguments> ROLLED_BACK = TestSize.everyNth(4, 1, CASES);
 

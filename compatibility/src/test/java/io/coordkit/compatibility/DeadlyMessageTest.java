@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ class DeadlyMessageTest {
     private Path directory;
 
     @Test
+    @Tag("compatibility")
     void afterFiveDeaths_itNeedsAttention_andAllOtherMessagesArrive() throws Exception {
         String url = Database.POSTGRESQL.createUrl();
         try (HikariDataSource pool = pool(url);

@@ -29,12 +29,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * An application may have generated Java from the proto file of the second release. Those classes have the same names
  * as the ones in {@code txn-grpc}, and come first on the class path.
  */
+@Tag("compatibility")
 class GeneratedClassesTest {
     @Test
     void classesFromTheReleasedProtoFile_workWithTheCurrentModule() throws Exception {

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes of two releases and the current version issue ids from the same stores. No id is issued twice. */
+@Tag("compatibility")
 class IdsSideBySideTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
     private static final int PROCESSES = TestSize.of(3, 6);

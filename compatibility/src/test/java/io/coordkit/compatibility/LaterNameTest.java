@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class LaterNameTest {
     @Test
+    @Tag("compatibility")
     void workOfAReleasedProcess_isFinishedUnderTheNewName(@TempDir Path folder) throws InterruptedException {
         Path output = folder.resolve("output");
         List<OutsideCall> calls = new CopyOnWriteArrayList<>();

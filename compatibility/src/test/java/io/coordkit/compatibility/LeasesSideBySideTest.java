@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** The released and the current version respect each other's leases, also after the holder has ended. */
+@Tag("compatibility")
 class LeasesSideBySideTest {
     private final String ofCurrent = "current:" + UUID.randomUUID();
     private final String ofReleased = "released:" + UUID.randomUUID();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 /**
  * Processes of two releases and the current version exclude each other. One of them is killed while it holds a lock.
  */
+@Tag("compatibility")
 class LocksSideBySideTest {
     private static final Pattern REDISSON = Pattern.compile("[/\\\\](redis-)?redisson([/\\\\]|\\.jar)");
 

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.Arguments;
 
 /** Locates the jars and the data of the releases, and builds class paths. */
 final class Released {
@@ -25,12 +26,15 @@ final class Released {
     /** The commit of the fourth release. */
     static final String FOURTH = "5277d40a";
 
-    static final String LAST = FOURTH;
+    /** The commit of the fifth release. */
+    static final String FIFTH = "1d5e86ec";
 
-    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH);
+    static final String LAST = FIFTH;
 
-    /** The releases whose jars the repository contains. The third one takes part only in full runs. */
-    static final List<String> WITH_JARS = TestSize.everyNth(2, 0, List.of(SECOND, THIRD, FOURTH));
+    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH);
+
+    /** The releases whose modules the repository contains. The third one takes part only in full runs. */
+    static final List<String> WITH_JARS = TestSize.isFull() ? since(SECOND) : List.of(SECOND, FOURTH, LAST);
 
     private static final Path HOME = Path.of("released").toAbsolutePath();
     private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\].+");
@@ -38,6 +42,18 @@ final class Released {
             Pattern.compile(".*[/\\\\]io[/\\\\]coordkit[/\\\\]([a-z0-9-]+)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar");
 
     private Released() {}
+
+    /** This release and all later ones. */
+    static List<String> since(String release) {
+        return ALL.subList(ALL.indexOf(release), ALL.size());
+    }
+
+    /** This release and all later ones, each with every {@link Database}. */
+    static List<Arguments> databasesSince(String first) {
+        return since(first).stream()
+                .flatMap(release -> Stream.of(Database.values()).map(kind -> Arguments.of(release, kind)))
+                .toList();
+    }
 
     /** A file or directory that a release has stored. */
     static Path data(String release, String name) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeated gids with the third release on either side. Committed branches are always confirmed. */
-@Tag("slow")
+@Tag("compatibility")
 class RepeatsSideBySideTest {
     private record Pair(RepeatingShop files, boolean isShopCurrent, boolean areParticipantsCurrent) {}
 

@@ -43,6 +43,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The second release has no results. Its coordinators, participants and guard tables meet those with results. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("compatibility")
 class ResultsSideBySideTest {
     private static final ParticipantType<String, String> WITH_RESULT =
             ParticipantType.of("stock", Codec.text(), Codec.text());

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The current modules complete the orders in the data folders of killed samples. They run the current sample, or the
  * released one, which is the largest program compiled against the released modules.
  */
-@Tag("slow")
+@Tag("compatibility")
 class SampleTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
     private static final Path INPUT = Path.of("../samples/data").toAbsolutePath();
@@ -35,26 +36,21 @@ class SampleTest {
     @TempDir
     private Path directory;
 
-    /** The release that has stored the folder, the kind of transactions, and the sample that continues. */
+    /**
+     * The release that has stored the folder, the kind of transactions, and the sample that continues. Each folder and
+     * each released sample always takes part. For the releases before the last one, only a full run combines them all.
+     */
     private static List<Arguments> upgrades() {
-        return TestSize.everyNth(
-                10,
-                0,
-                List.of(
-                        Arguments.of(Released.SECOND, "2pc", "released"),
-                        Arguments.of(Released.SECOND, "2pc", "current"),
-                        Arguments.of(Released.SECOND, "tcc", "released"),
-                        Arguments.of(Released.SECOND, "tcc", "current"),
-                        Arguments.of(Released.FIRST, "2pc", "current"),
-                        Arguments.of(Released.FIRST, "tcc", "current"),
-                        Arguments.of(Released.THIRD, "tcc", "released"),
-                        Arguments.of(Released.THIRD, "tcc", "current"),
-                        Arguments.of(Released.THIRD, "2pc", "released"),
-                        Arguments.of(Released.THIRD, "2pc", "current"),
-                        Arguments.of(Released.FOURTH, "tcc", "released"),
-                        Arguments.of(Released.FOURTH, "tcc", "current"),
-                        Arguments.of(Released.FOURTH, "2pc", "released"),
-                        Arguments.of(Released.FOURTH, "2pc", "current")));
+        List<Arguments> upgrades = new ArrayList<>();
+        for (String release : Released.ALL) {
+            upgrades.add(Arguments.of(release, "tcc", "current"));
+            upgrades.add(Arguments.of(release, "2pc", "released"));
+            if (TestSize.isFull() || release.equals(Released.LAST)) {
+                upgrades.add(Arguments.of(release, "tcc", "released"));
+                upgrades.add(Arguments.of(release, "2pc", "current"));
+            }
+        }
+        return upgrades;
     }
 
     /** The sample had not reached the last orders of its file. */

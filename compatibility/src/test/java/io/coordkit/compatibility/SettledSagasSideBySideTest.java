@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process of the third release would repeat a settled call with its old key. So it must leave that saga alone. */
+@Tag("compatibility")
 class SettledSagasSideBySideTest {
 
     @Test

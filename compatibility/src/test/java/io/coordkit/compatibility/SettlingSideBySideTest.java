@@ -11,10 +11,12 @@ import io.coordkit.txn.tcc.GuardedParticipant;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process of the third release meets outside branches on which an operator has acted. */
+@Tag("compatibility")
 class SettlingSideBySideTest {
     @Test
     void releasedProcess_sendsNoStoppedCall_andNoOldKey(@TempDir Path folder) throws Exception {

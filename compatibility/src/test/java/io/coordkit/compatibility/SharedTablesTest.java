@@ -95,6 +95,7 @@ class SharedTablesTest {
     }
 
     @Test
+    @Tag("compatibility")
     void onTablesOfTheRelease_oldAndNewServicesShareTheWork_unlessOneRefuses(@TempDir Path folder) throws Exception {
         Path output = folder.resolve("output");
         try (Bookshop database = new Bookshop(Database.POSTGRESQL);

@@ -30,6 +30,8 @@ final class Shelf {
             throw new IllegalStateException("The fence has refused its first owner");
         }
         workers.acquire(Shop.TAG, 1, Shop.WINDOW);
-        return hold.token() + " " + (ranges.allocate(Shop.TAG, 100).to() - 1);
+        long lastId = ranges.allocate(Shop.TAG, 100).to() - 1;
+        hold.check(); // on a busy machine, the lock may be gone before its data is saved
+        return hold.token() + " " + lastId;
     }
 }

@@ -1,7 +1,6 @@
 package io.coordkit.compatibility;
 
 import java.util.List;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -12,11 +11,9 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The current version finishes each {@link Backlog} that a killed process of a release left behind. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("compatibility")
 class StoredBacklogsTest {
-    static final List<Arguments> STORED = Stream.of(Released.THIRD, Released.FOURTH)
-            .flatMap(release -> Stream.of(Database.values()).map(kind -> Arguments.of(release, kind)))
-            .toList();
+    static final List<Arguments> STORED = Released.databasesSince(Released.THIRD);
 
     @ParameterizedTest
     @FieldSource("STORED")

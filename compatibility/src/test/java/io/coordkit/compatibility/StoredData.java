@@ -47,7 +47,9 @@ final class StoredData {
             }
             return;
         }
+        System.setProperty("coordkit.servers", "processes"); // the installed pg_dump must fit the server
         Files.createDirectories(HOME);
+        waits();
         backlogs();
         sqlLocks();
         redis();
@@ -75,6 +77,16 @@ final class StoredData {
             Effects.createTable(database);
             new Backlogs(database, Stalls.ON).leave();
             SqlDump.write(kind, database, HOME.resolve(kind.prefix() + "-backlogs.sql"));
+        }
+    }
+
+    private static void waits() throws Exception {
+        for (Database kind : Database.values()) {
+            DataSource database = kind.create();
+            Effects.createTable(database);
+            new WaitingSagas(database).leave();
+            WaitingMessages.leave(database);
+            SqlDump.write(kind, database, HOME.resolve(kind.prefix() + "-waits.sql"));
         }
     }
 

@@ -1,41 +1,45 @@
 package io.coordkit.compatibility;
 
+import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** The current version finishes the {@link Incidents} that the fourth release has stored. */
+/** The current version finishes the {@link Incidents} that a release has stored. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("compatibility")
 class StoredIncidentsTest {
+    static final List<Arguments> STORED = Released.databasesSince(Released.FOURTH);
+
     @ParameterizedTest
-    @EnumSource
-    void sagas_keepTheirStopsKeysAndCounts(Database kind) throws Exception {
-        try (Incidents incidents = new SagaIncidents(load(kind), Stalls.OFF)) {
+    @FieldSource("STORED")
+    void sagas_keepTheirStopsKeysAndCounts(String release, Database kind) throws Exception {
+        try (Incidents incidents = new SagaIncidents(load(release, kind), Stalls.OFF)) {
             incidents.finish();
         }
     }
 
     @ParameterizedTest
-    @EnumSource
-    void branches_keepTheirStopsKeysAndCounts(Database kind) throws Exception {
-        try (Incidents incidents = new BranchIncidents(load(kind), Stalls.OFF)) {
+    @FieldSource("STORED")
+    void branches_keepTheirStopsKeysAndCounts(String release, Database kind) throws Exception {
+        try (Incidents incidents = new BranchIncidents(load(release, kind), Stalls.OFF)) {
             incidents.finish();
         }
     }
 
     @ParameterizedTest
-    @EnumSource
-    void messages_keepTheirStopsAndCounts(Database kind) throws Exception {
-        try (Incidents incidents = new MessageIncidents(load(kind), Stalls.OFF)) {
+    @FieldSource("STORED")
+    void messages_keepTheirStopsAndCounts(String release, Database kind) throws Exception {
+        try (Incidents incidents = new MessageIncidents(load(release, kind), Stalls.OFF)) {
             incidents.finish();
         }
     }
 
-    private static DataSource load(Database kind) throws Exception {
-        return SqlDump.load(kind, Released.data(Released.FOURTH, kind.prefix() + "-incidents.sql"));
+    private static DataSource load(String release, Database kind) throws Exception {
+        return SqlDump.load(kind, Released.data(release, kind.prefix() + "-incidents.sql"));
     }
 }

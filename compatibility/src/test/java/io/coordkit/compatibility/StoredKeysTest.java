@@ -1,8 +1,5 @@
 package io.coordkit.compatibility;
 
-import static io.coordkit.compatibility.Released.FOURTH;
-import static io.coordkit.compatibility.Released.SECOND;
-import static io.coordkit.compatibility.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -30,18 +27,23 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.redisson.api.RedissonClient;
 
 /** The current version reads the locks, fences and ids that each release left on Redis, in etcd and in databases. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("compatibility")
 class StoredKeysTest {
+    static final List<Arguments> STORED = Released.databasesSince(Released.SECOND);
+
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(1);
 
     @ParameterizedTest
@@ -91,17 +93,7 @@ class StoredKeysTest {
 
     /** The first release had no locks in databases. */
     @ParameterizedTest
-    @CsvSource({
-        SECOND + ", H2",
-        SECOND + ", MARIADB",
-        SECOND + ", POSTGRESQL",
-        THIRD + ", H2",
-        THIRD + ", MARIADB",
-        THIRD + ", POSTGRESQL",
-        FOURTH + ", H2",
-        FOURTH + ", MARIADB",
-        FOURTH + ", POSTGRESQL"
-    })
+    @FieldSource("STORED")
     void rowsInDatabases_areUnderstood(String release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + "-locks.sql"));
         expireAt(database, Instant.now().plus(Duration.ofMinutes(10)));

@@ -1,9 +1,5 @@
 package io.coordkit.compatibility;
 
-import static io.coordkit.compatibility.Released.FIRST;
-import static io.coordkit.compatibility.Released.FOURTH;
-import static io.coordkit.compatibility.Released.SECOND;
-import static io.coordkit.compatibility.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.RangeAllocator;
@@ -22,27 +18,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** The current version completes the transactions that killed processes of each release left behind. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("slow")
+@Tag("compatibility")
 class StoredTransactionsTest {
+    static final List<Arguments> STORED = Released.databasesSince(Released.SECOND);
+
     @ParameterizedTest
-    @CsvSource({
-        FIRST + ", H2",
-        FIRST + ", MARIADB",
-        SECOND + ", H2",
-        SECOND + ", MARIADB",
-        SECOND + ", POSTGRESQL",
-        THIRD + ", H2",
-        THIRD + ", MARIADB",
-        THIRD + ", POSTGRESQL",
-        FOURTH + ", H2",
-        FOURTH + ", MARIADB",
-        FOURTH + ", POSTGRESQL"
-    })
+    @CsvSource({Released.FIRST + ", H2", Released.FIRST + ", MARIADB"})
+    @FieldSource("STORED")
     void transactionsInTables_areCompleted(String release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + ".sql"));
         assertCompletes(SqlTxnLog.using(database), database);

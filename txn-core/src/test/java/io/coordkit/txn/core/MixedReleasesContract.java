@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Processes of a release and of today on one table. */
+@Tag("compatibility")
 abstract class MixedReleasesContract {
     static final Duration LONG = Duration.ofMinutes(10);
     static final TxnFacts FACTS = TxnFacts.NONE.ofKind("tcc").abortedBy(AbortCode.REFUSED, "stock");

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The transaction logs of a release, in a class loader of their own. */
 final class ReleasedLogs implements AutoCloseable {
-    static final List<String> COMMITS = List.of("fa806adb", "e350e18e", "5277d40a");
+    static final List<String> COMMITS = List.of("fa806adb", "e350e18e", "5277d40a", "1d5e86ec");
 
     private static final Path JARS = Path.of("../compatibility/released/lib");
 

@@ -1,0 +1,33 @@
+package io.coordkit.compatibility;
+
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** The current version finishes the {@link WaitingSagas} and {@link WaitingMessages} that a release has stored. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("compatibility")
+class StoredWaitsTest {
+    static final List<Arguments> STORED = Released.databasesSince(Released.FIFTH);
+
+    @ParameterizedTest
+    @FieldSource("STORED")
+    void sagas_keepTheirWaitsAndSignals(String release, Database kind) throws Exception {
+        new WaitingSagas(load(release, kind)).finish();
+    }
+
+    @ParameterizedTest
+    @FieldSource("STORED")
+    void messages_keepTheirHeaders(String release, Database kind) throws Exception {
+        WaitingMessages.finish(load(release, kind));
+    }
+
+    private static DataSource load(String release, Database kind) throws Exception {
+        return SqlDump.load(kind, Released.data(release, kind.prefix() + "-waits.sql"));
+    }
+}
