@@ -26,11 +26,11 @@ lint: ## check the format, warnings, null safety and the released API; MODULE=lo
 
 test: maven ## test every rule on one server of each kind; MODULE=lock-redis tests one module
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
-	$(if $(MODULE),,WITHOUT_MODULES='@newest|boot3-starter') scripts/run-tests $(or $(MODULE),'-Dtest.groups=!compatibility')
+	$(if $(MODULE),,WITHOUT_MODULES='@newest|boot3-starter|other-libraries') scripts/run-tests $(or $(MODULE),'-Dtest.groups=!compatibility')
 
 compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
 	scripts/install-test-servers
-	scripts/run-tests compatibility txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
+	scripts/run-tests compatibility other-libraries txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
 test-platforms: ## repeat the starter's tests with Spring Boot 3, and the tests of virtual threads on the newest JDK
 	scripts/install-test-servers

@@ -122,6 +122,7 @@
     <redisson.version>4.7.0</redisson.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <selenium.version>4.53.0</selenium.version>
+    <shedlock.version>6.6.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-integration.version>7.2.0</spring-integration.version>
@@ -717,6 +718,7 @@
       </activation>
       <modules>
         <module>compatibility</module>
+        <module>compatibility/other-libraries</module>
         <module>benchmarks</module>
         <module>examples</module>
         <module>examples/kafka</module>
