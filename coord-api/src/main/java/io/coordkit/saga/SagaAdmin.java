@@ -90,7 +90,7 @@ public interface SagaAdmin extends AutoCloseable {
      * at the same step.
      *
      * @param result the result in the format that the step's codec writes; at most 1 MiB
-     * @throws IllegalArgumentException if the result is too large or refused, or the call has no result
+     * @throws IllegalArgumentException if the result is too large or refused, or the call is a compensation
      * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false
      */
     default boolean settle(String id, String revision, byte[] result, String who, String why) {

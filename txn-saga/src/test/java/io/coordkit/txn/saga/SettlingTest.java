@@ -174,6 +174,18 @@ class SettlingTest extends StuckSagas {
     }
 
     @Test
+    void aNeedlessResult_doesNotKeepTheSagaFromCompleting() {
+        startHanging(empty.step(charge), "");
+        stop();
+
+        assertThat(admin().settle(id, show().revision(), Codec.text().write("R7"), "ann", "charged"))
+                .isTrue();
+
+        awaitEnd(SagaState.COMPLETED);
+        assertThat(keys).hasSize(1);
+    }
+
+    @Test
     void anAdminWithTheDefinition_refusesAWrongResultAtOnce_andShowsTheData() {
         start(quick().maxAttempts(1), empty.step(failing).step(charge), "trip");
         String revision = awaitAttention().revision();
@@ -190,9 +202,6 @@ class SettlingTest extends StuckSagas {
         await(any -> keys.size() == 1);
         stop();
         assertThat(stored.expectedResult(id)).contains(new Expected(""));
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> admin().settle(id, show().revision(), receipt, "ann", "charged"))
-                .withMessageContaining("has no result");
         assertThat(stored.values(id))
                 .containsExactly(
                         new Value("input", Payload.of(Codec.text().write("trip"))),

@@ -41,7 +41,7 @@ public record SettledResults(Optional<? extends Codec<?>> codec) {
     /** As {@link #refusal(byte[])}, with another name for the value. */
     public Optional<String> refusal(String subject, byte @Nullable [] result) {
         if (codec.isEmpty()) {
-            return Optional.ofNullable(result).map(any -> "The call has no result. Settle it without one");
+            return Optional.empty(); // no code reads a needless result
         }
         Optional<String> fault = result == null
                 ? Optional.of("The call needs a result, but none was given")
