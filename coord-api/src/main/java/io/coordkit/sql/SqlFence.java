@@ -49,7 +49,7 @@ public final class SqlFence {
     private final int era;
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean checked;
-    private volatile boolean isOnGalera;
+    private volatile boolean hasSeveralWriters;
 
     /**
      * Creates a fence for one table.
@@ -106,7 +106,7 @@ public final class SqlFence {
         Statements sql = Statements.on(connection);
         if (!checked) {
             requireColumns(sql);
-            isOnGalera = sql.dialect().traits(sql).isGalera();
+            hasSeveralWriters = sql.dialect().traits(sql).hasSeveralWriters();
             checked = true;
         }
         if (connection.getAutoCommit() && !warned.getAndSet(true)) {
@@ -123,8 +123,8 @@ public final class SqlFence {
     }
 
     private boolean raise(Statements sql, List<String> key, long token) throws SQLException {
-        // Other nodes of Galera see only the locks of changed rows, and the row may have this token already.
-        long first = isOnGalera && !sql.connection().getAutoCommit() ? token + 1 : token;
+        // Other nodes of a cluster see only the locks of changed rows, and the row may have this token already.
+        long first = hasSeveralWriters && !sql.connection().getAutoCommit() ? token + 1 : token;
         int updated = store(sql, key, first, token);
         if (first != token && updated > 0) {
             updated = store(sql, key, token, first);

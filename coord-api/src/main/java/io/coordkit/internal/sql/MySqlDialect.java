@@ -3,11 +3,12 @@ package io.coordkit.internal.sql;
 import static io.coordkit.internal.sql.SqlSyntax.anyOf;
 import static io.coordkit.internal.sql.SqlSyntax.between;
 
-import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.ServerTraits.Cluster;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -45,6 +46,7 @@ enum MySqlDialect implements Dialect {
     private static final String SYNC_WAIT = "wsrep_sync_wait";
     private static final String GROUP = "group_replication_group_name";
     private static final String SINGLE_PRIMARY = "group_replication_single_primary_mode";
+    private static final String CONSISTENCY = "group_replication_consistency";
     /** The bits for queries, for updates and deletions, and for inserts. */
     private static final int SYNC_ALL = 7;
 
@@ -54,6 +56,11 @@ enum MySqlDialect implements Dialect {
     private static final Pattern VARIABLE = Pattern.compile("@([\\w.$]*)");
     private static final int DEADLOCK = 1213;
     private static final int RECORD_CHANGED = 1020;
+    private static final int ROLLED_BACK_BY_GROUP = 3101;
+    private static final int ERROR_DURING_COMMIT = 1180;
+    /** The storage engine's own code for a deadlock, which the server passes on only in the message. */
+    private static final Pattern DEADLOCK_OF_ENGINE = Pattern.compile("\\b149 - ");
+
     private static final String CONFLICT_STATE = "40001";
     private static final int NO_SUCH_SAVEPOINT = 1305;
     private static final SqlSyntax SYNTAX = syntaxWith(true, true);
@@ -144,33 +151,46 @@ enum MySqlDialect implements Dialect {
     }
 
     /**
-     * A node of Galera applies the commits of other nodes a moment later. Until then, a release would not find its lock,
+     * A node of a cluster applies the commits of other nodes a moment later. Until then, a release would not find its lock,
      * and a query would miss a decision. {@code sql_safe_updates} refuses writes by their plans, even some by key.
      */
     @Override
     public ServerTraits traits(Statements sql) throws SQLException {
-        Map<String, String> settings =
-                variables(sql, "SESSION", "wsrep_on", "wsrep_provider", SYNC_WAIT, SAFE_UPDATES, GROUP, SINGLE_PRIMARY);
-        requireSinglePrimary(settings);
-        boolean isGalera =
-                "ON".equalsIgnoreCase(settings.get("wsrep_on")) && !"none".equals(settings.get("wsrep_provider"));
-        boolean lags = isGalera && (Long.parseLong(settings.getOrDefault(SYNC_WAIT, "0")) & SYNC_ALL) != SYNC_ALL;
-        return new ServerTraits(
-                isGalera,
-                lags ? session(SYNC_WAIT, SYNC_ALL) : StatementSetting.NONE,
-                "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : StatementSetting.NONE);
+        Map<String, String> settings = variables(
+                sql,
+                "SESSION",
+                "wsrep_on",
+                "wsrep_provider",
+                SYNC_WAIT,
+                SAFE_UPDATES,
+                GROUP,
+                SINGLE_PRIMARY,
+                CONSISTENCY);
+        StatementSetting ownWrites =
+                "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : StatementSetting.NONE;
+
+        if ("ON".equalsIgnoreCase(settings.get("wsrep_on")) && !"none".equals(settings.get("wsrep_provider"))) {
+            boolean lags = (Long.parseLong(settings.getOrDefault(SYNC_WAIT, "0")) & SYNC_ALL) != SYNC_ALL;
+            return new ServerTraits(
+                    Cluster.GALERA, lags ? session(SYNC_WAIT, SYNC_ALL) : StatementSetting.NONE, ownWrites);
+        }
+        return groupOfPrimaries(settings).isPresent()
+                ? new ServerTraits(Cluster.MYSQL_GROUP, freshReadsInGroup(settings), ownWrites)
+                : new ServerTraits(Cluster.NONE, StatementSetting.NONE, ownWrites);
     }
 
-    /** The settings decide, and not the present members, because a further primary can join at any time. */
-    private static void requireSinglePrimary(Map<String, String> settings) {
-        if ("OFF".equalsIgnoreCase(settings.get(SINGLE_PRIMARY))
-                && !settings.getOrDefault(GROUP, "").isEmpty()) {
-            throw new ConfigurationException(
-                    "This MySQL server uses Group Replication with several primaries: " + SINGLE_PRIMARY
-                            + " is OFF. A row lock then holds only on one server, so messages could change their order, and"
-                            + " locks could fail. Run SELECT group_replication_switch_to_single_primary_mode(), and connect"
-                            + " to the primary");
-        }
+    /** Returns the group's name. The settings decide, and not the members, because a further primary can join at any time. */
+    private static Optional<String> groupOfPrimaries(Map<String, String> settings) {
+        return Optional.ofNullable(settings.get(GROUP))
+                .filter(name -> !name.isEmpty() && "OFF".equalsIgnoreCase(settings.get(SINGLE_PRIMARY)));
+    }
+
+    private static StatementSetting freshReadsInGroup(Map<String, String> settings) {
+        return switch (settings.getOrDefault(CONSISTENCY, "")) {
+            case "BEFORE", "BEFORE_AND_AFTER" -> StatementSetting.NONE;
+            case "AFTER" -> session(CONSISTENCY, "'BEFORE_AND_AFTER'"); // the application's readers may rely on AFTER
+            default -> session(CONSISTENCY, "'BEFORE'");
+        };
     }
 
     @Override
@@ -200,10 +220,12 @@ enum MySqlDialect implements Dialect {
         return connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
     }
 
-    /** All databases of a server count as one, and so do all nodes of a Galera cluster. */
+    /** All databases of a server count as one, and so do all nodes of a cluster with several writers. */
     @Override
     public String identity(Statements sql) throws SQLException {
+        Optional<String> group = groupOfPrimaries(variables(sql, "GLOBAL", GROUP, SINGLE_PRIMARY));
         String cluster = sql.first(row -> row.getString(2), "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'")
+                .or(() -> group)
                 .orElse("");
         return cluster.isEmpty()
                 ? sql.one(row -> row.getString(1), "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id, @@datadir)")
@@ -217,7 +239,7 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public Optional<SqlFailureKind> classify(SQLException failure) {
-        return switch (failure.getErrorCode()) {
+        return switch (code(failure)) {
             case DEADLOCK, RECORD_CHANGED -> Optional.of(SqlFailureKind.CONFLICT);
             case LOCK_WAIT_TIMEOUT -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
             case 1062 -> Optional.of(SqlFailureKind.DUPLICATE_KEY);
@@ -233,6 +255,17 @@ enum MySqlDialect implements Dialect {
                 Optional.of(SqlFailureKind.OTHER); // too many connections, with the state of a bad statement
             default -> ofDriver(String.valueOf(failure.getSQLState()), String.valueOf(failure.getMessage()));
         };
+    }
+
+    /** Galera reports a conflict with another node as a deadlock. A MySQL group has two further errors for it. */
+    private static int code(SQLException failure) {
+        int code = failure.getErrorCode();
+        boolean isConflictInGroup = code == ROLLED_BACK_BY_GROUP
+                || (code == ERROR_DURING_COMMIT
+                        && DEADLOCK_OF_ENGINE
+                                .matcher(String.valueOf(failure.getMessage()))
+                                .find());
+        return isConflictInGroup ? DEADLOCK : code;
     }
 
     /** The drivers' own failures have no codes. */
@@ -272,7 +305,7 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public boolean hasRolledBack(SQLException failure, Statements sql) {
-        return switch (failure.getErrorCode()) {
+        return switch (code(failure)) {
             case DEADLOCK, LOCK_TABLE_FULL, RECORD_CHANGED -> true;
             case LOCK_WAIT_TIMEOUT -> rollsBackOnTimeout(sql);
             default -> false;
@@ -332,7 +365,7 @@ enum MySqlDialect implements Dialect {
         return StatementSetting.NONE;
     }
 
-    private static StatementSetting session(String name, long value) {
+    private static StatementSetting session(String name, Object value) {
         String earlier = "@coordkit_" + name;
         return new StatementSetting(
                 "SET " + earlier + " = @@SESSION." + name + ", SESSION " + name + " = " + value,
@@ -528,10 +561,9 @@ enum MySqlDialect implements Dialect {
         return false;
     }
 
-    /** Galera reports a conflict with another node as a deadlock. */
     @Override
     public boolean isRefusedCommit(SQLException failure) {
-        return failure.getErrorCode() == DEADLOCK;
+        return code(failure) == DEADLOCK;
     }
 
     @Override
@@ -670,6 +702,11 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public void alterInPlace(Statements sql, String alter) throws SQLException {
+        if (traits(sql).cluster() == Cluster.MYSQL_GROUP) {
+            throw new SQLFeatureNotSupportedException(
+                    "a MySQL group with several primaries does not protect a change of"
+                            + " a table against the other servers. First send all writes to one server");
+        }
         Duration limit = Duration.ofSeconds(1);
         String algorithm = alter.startsWith("CREATE INDEX") ? " ALGORITHM = INPLACE" : ", ALGORITHM = INSTANT";
         // On MariaDB, a prepared branch without a connection holds only locks of InnoDB, which have their own limit.

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A MySQL server on loopback. Its data is deleted with the server. Its buffers are small, but a commit is on disk
@@ -48,15 +49,20 @@ public final class MySqlServer extends SqlServer {
      * @throws IllegalStateException if MySQL is not installed or does not start; the message says what is missing
      */
     public static MySqlServer start() {
-        if (ServerSources.here().inContainer(ServerKind.MYSQL)) {
-            return startInContainer(Map.of());
+        return startWith();
+    }
+
+    /** As {@link #start()}, with additional command-line options, for example {@code "--gtid-mode=ON"}. */
+    public static MySqlServer startWith(String... options) {
+        if (ServerSources.here().inContainer(ServerKind.MYSQL, options)) {
+            return startInContainer(Map.of(), options);
         }
         int port = FreePort.find();
         String program = program().toString();
         ServerHost host = SqlProcess.begin(
                 ServerKind.MYSQL,
                 directory -> List.of(program, "--initialize-insecure", "--init-file=" + rootFile(directory)),
-                command(program, port, "127.0.0.1"));
+                command(program, port, "127.0.0.1", options));
         return ready(new MySqlServer(host, port, CREDENTIALS));
     }
 
@@ -80,12 +86,12 @@ public final class MySqlServer extends SqlServer {
     }
 
     /** Starts a container with additional environment variables. */
-    static MySqlServer startInContainer(Map<String, String> more) {
+    static MySqlServer startInContainer(Map<String, String> more, String... options) {
         int port = FreePort.find();
         Map<String, String> environment = new HashMap<>(ENVIRONMENT);
         environment.putAll(more);
         SharedNetwork network = SharedNetwork.of(List.of(port));
-        List<String> command = command("mysqld", port, network.listenAddress());
+        List<String> command = command("mysqld", port, network.listenAddress(), options);
         ServerHost host = new ContainerHost(ServerKind.MYSQL, command, environment, Map.of(), network);
         return ready(new MySqlServer(host, port, CREDENTIALS));
     }
@@ -100,8 +106,8 @@ public final class MySqlServer extends SqlServer {
         return ready(new MySqlServer(host, host.port(), CREDENTIALS));
     }
 
-    private static List<String> command(String program, int port, String address) {
-        return List.of(
+    private static List<String> command(String program, int port, String address, String... options) {
+        Stream<String> usual = Stream.of(
                 program,
                 "--port=" + port,
                 "--bind-address=" + address,
@@ -113,6 +119,7 @@ public final class MySqlServer extends SqlServer {
                 "--innodb-redo-log-capacity=32M",
                 "--innodb-flush-log-at-trx-commit=1",
                 "--max-connections=300");
+        return Stream.concat(usual, Stream.of(options)).toList();
     }
 
     /** Connects to an external server at {@code user:password@host:port}. The user must be able to create databases. */

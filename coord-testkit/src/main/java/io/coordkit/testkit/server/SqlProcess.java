@@ -45,6 +45,11 @@ final class SqlProcess {
         int options =
                 String.join(" ", command).replace(directory.toString(), "").hashCode();
         DataArchive.create("%s-%s-%x".formatted(program.name(), program.version(), options), command, directory);
+        try {
+            Files.deleteIfExists(directory.resolve("data/auto.cnf")); // or all servers of MySQL would have one UUID
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static List<String> command(List<String> told, Path directory) {

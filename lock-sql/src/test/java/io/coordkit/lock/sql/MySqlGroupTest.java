@@ -1,8 +1,10 @@
 package io.coordkit.lock.sql;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.ServerTraits;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.lock.Locks;
 import io.coordkit.testkit.server.MySqlServer;
@@ -12,26 +14,40 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** All parts check the server at their first connection, in the same code as locks. */
+/** One server with the settings of a group. {@code GroupReplicationTest} runs all parts on a real group. */
 @Tag("conformance")
 class MySqlGroupTest {
     @Test
-    void onlyAGroupWithSeveralPrimaries_isRefused() throws SQLException {
+    void onlyAGroupWithSeveralPrimaries_getsFreshReads_andNoChangeOfATable() throws SQLException {
         try (MySqlServer server = MySqlServer.start();
                 Connection operator = DriverManager.getConnection(server.createDatabase("shop"))) {
-            String url = server.jdbcUrl("shop");
             Statements sql = Statements.on(operator);
+            Dialect dialect = sql.dialect();
+            String addColumn = "ALTER TABLE coordkit_lock ADD COLUMN note INT";
             sql.execute("INSTALL PLUGIN group_replication SONAME 'group_replication.so'");
             sql.execute("SET GLOBAL group_replication_single_primary_mode = OFF");
-            Locks.open(url).close(); // the server is in no group yet
+            assertThat(dialect.traits(sql)).isEqualTo(ServerTraits.ORDINARY); // the server is in no group yet
 
             sql.execute("SET GLOBAL group_replication_group_name = '11111111-2222-3333-4444-555555555555'");
-            assertThatThrownBy(() -> Locks.open(url).close())
-                    .isInstanceOf(ConfigurationException.class)
-                    .hasMessageContaining("switch_to_single_primary_mode");
+            Locks.open(server.jdbcUrl("shop")).close();
+            assertThat(dialect.traits(sql).hasSeveralWriters()).isTrue();
+            assertRaised(sql, "EVENTUAL", "BEFORE");
+            assertRaised(sql, "AFTER", "BEFORE_AND_AFTER");
+            assertRaised(sql, "BEFORE_AND_AFTER", "BEFORE_AND_AFTER");
+            assertThatThrownBy(() -> dialect.alterInPlace(sql, addColumn)).hasMessageContaining("several primaries");
 
             sql.execute("SET GLOBAL group_replication_single_primary_mode = ON");
-            Locks.open(url).close();
+            assertThat(dialect.traits(sql)).isEqualTo(ServerTraits.ORDINARY);
+            dialect.alterInPlace(sql, addColumn);
         }
+    }
+
+    private static void assertRaised(Statements sql, String from, String to) throws SQLException {
+        Statements.Call<String> level =
+                () -> sql.one(row -> row.getString(1), "SELECT @@group_replication_consistency");
+        sql.execute("SET group_replication_consistency = '" + from + "'");
+
+        assertThat(sql.with(sql.dialect().traits(sql).freshReads(), level)).isEqualTo(to);
+        assertThat(level.run()).isEqualTo(from);
     }
 }

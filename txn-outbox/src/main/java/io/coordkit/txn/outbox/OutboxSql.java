@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Order.</b> A writer first locks the row of its key, and then inserts the message. The database numbers the
  * message at that moment. The next writer of the key gets the lock only after the commit, so its number is greater. Each
  * query therefore sees the messages of a key in the order of their commits, and without gaps. The row of the key holds
- * no state, so it can be deleted whenever it is not locked. On Galera, the lock holds only on one node. So each writer
+ * no state, so it can be deleted whenever it is not locked. On a cluster, the lock holds only on one node. So each writer
  * changes the row there, and the cluster rolls back one of two overlapping writers on different nodes.
  *
  * <p><b>Plans.</b> The table is empty in one minute and has a million rows in the next, so its statistics mislead.
@@ -180,10 +180,10 @@ abstract class OutboxSql {
 
         MySql(OutboxTables tables) {
             super(tables, "`body`"); // a reserved word with MariaDB's sql_mode ORACLE
-            // Unless Galera needs it, the row changes only every 5 s. Each change costs a write, and with MariaDB's
+            // Unless a cluster needs it, the row changes only every 5 s. Each change costs a write, and with MariaDB's
             // snapshot isolation it fails the key's other open transactions. Without any change, the purge would wait
             // for the keys that are in use.
-            String used = tables.isOnGalera()
+            String used = tables.hasSeveralWriters()
                     ? now + " + (used_ms = " + now + ")"
                     : "GREATEST(used_ms, " + now + " DIV 5000 * 5000)";
             lockKey = "INSERT INTO " + keys + " (key_hash, used_ms) VALUES (?, " + now + ")"

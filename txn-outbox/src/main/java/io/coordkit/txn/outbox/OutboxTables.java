@@ -11,7 +11,7 @@ import java.sql.SQLException;
 /** The tables of an outbox and its inboxes. */
 record OutboxTables(
         Dialect dialect,
-        boolean isOnGalera,
+        boolean hasSeveralWriters,
         QualifiedTable messages,
         QualifiedTable keys,
         QualifiedTable skipped,
@@ -26,7 +26,7 @@ record OutboxTables(
         TableState skipped = tables.open(sql, "coordkit_outbox_skipped", OutboxTables.class);
         return new OutboxTables(
                 sql.dialect(),
-                sql.dialect().traits(sql).isGalera(),
+                sql.dialect().traits(sql).hasSeveralWriters(),
                 messages.table(),
                 keys,
                 skipped.table(),

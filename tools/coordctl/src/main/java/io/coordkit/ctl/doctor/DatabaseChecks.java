@@ -134,10 +134,6 @@ final class DatabaseChecks {
     private void mySql() {
         version("(5\\.|10\\.[0-5]\\.).*");
         primary("SELECT @@read_only");
-        list.check(
-                "replication",
-                "The server is in no MySQL group with several primaries",
-                () -> sql.dialect().traits(sql));
         idle(
                 "wait_timeout",
                 "SELECT @@wait_timeout",

@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.DriverSessionCheck;
+import io.coordkit.internal.sql.ServerTraits.Cluster;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.WrappedUrls;
 import java.sql.Connection;
@@ -41,10 +42,16 @@ public final class XaSuitability {
         return prepared;
     }
 
-    /** Refuses a driver that replaces sessions, a Galera cluster, and engines without XA. */
+    /** Refuses a driver that replaces sessions, a cluster with several writers, and engines without XA. */
     public static void requireOfMySql(Statements sql, String resource) throws SQLException {
         DriverSessionCheck.requireLasting(sql.connection(), resource);
-        if (sql.dialect().traits(sql).isGalera()) {
+        Cluster cluster = sql.dialect().traits(sql).cluster();
+        if (cluster == Cluster.MYSQL_GROUP) {
+            throw new ConfigurationException("Database '" + resource + "' is in a MySQL group with several primaries,"
+                    + " where the locks of a branch hold only on one server. Use Try-Confirm-Cancel or a saga there, or"
+                    + " run SELECT group_replication_switch_to_single_primary_mode(), and connect to the primary");
+        }
+        if (cluster == Cluster.GALERA) {
             throw new ConfigurationException("Database '" + resource + "' is on a Galera cluster, which does not"
                     + " support XA. Use Try-Confirm-Cancel or a saga there, or move the database to a single server");
         }
