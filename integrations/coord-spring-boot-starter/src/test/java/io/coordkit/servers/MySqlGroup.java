@@ -39,6 +39,7 @@ final class MySqlGroup implements AutoCloseable {
                 "--server-id=" + (members.size() + 1),
                 "--report-host=127.0.0.1",
                 "--log-bin=binlog",
+                "--replica-parallel-workers=1", // so that a large transaction delays the later ones
                 "--gtid-mode=ON",
                 "--enforce-gtid-consistency=ON",
                 "--performance-schema=ON");
