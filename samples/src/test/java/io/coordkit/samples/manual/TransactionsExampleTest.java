@@ -111,8 +111,8 @@ class TransactionsExampleTest {
     @Test
     void theExamplesRun() throws Exception {
         int shopPort = FreePort.find();
-        ServerBuilder<?> ofWarehouse = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
-        ServerBuilder<?> ofShop = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", shopPort));
+        ServerBuilder<?> ofWarehouse = NettyServerBuilder.forAddress(new InetSocketAddress("localhost", 0));
+        ServerBuilder<?> ofShop = NettyServerBuilder.forAddress(new InetSocketAddress("localhost", shopPort));
         try (Handle stock = Jdbi.open(inventoryDb);
                 Handle orders = Jdbi.open(ordersDb);
                 Lifetime lifetime = new Lifetime()) {
@@ -120,10 +120,10 @@ class TransactionsExampleTest {
             stock.execute("INSERT INTO stock VALUES ('4711', 5, 0)");
             orders.execute("CREATE TABLE orders (name VARCHAR(20) PRIMARY KEY)");
             lifetime.owns(
-                    TransactionsExample.warehouse(inventoryDb, "grpc://127.0.0.1:" + shopPort, ACCESS, ofWarehouse));
+                    TransactionsExample.warehouse(inventoryDb, "grpc://localhost:" + shopPort, ACCESS, ofWarehouse));
             Server warehouse = ofWarehouse.build().start();
             lifetime.owns(warehouse::shutdownNow);
-            ManagedChannel toStock = new Target("127.0.0.1", warehouse.getPort()).channel(lifetime);
+            ManagedChannel toStock = new Target("localhost", warehouse.getPort()).channel(lifetime);
             Coordkit shop = lifetime.owns(TransactionsExample.shop(ordersDb, toStock, ACCESS, ofShop));
             lifetime.owns(ofShop.build().start()::shutdownNow);
             shop(shop.tcc(), stock, orders);
