@@ -32,9 +32,10 @@ compatibility: ## run the last release's examples and contracts on the current m
 	scripts/install-test-servers
 	scripts/run-tests compatibility other-libraries txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
-test-platforms: ## repeat the starter's tests with Spring Boot 3, and the tests of virtual threads on the newest JDK
+test-platforms: ## repeat the starter's tests with Spring Boot 3, the tests of virtual threads on the newest JDK, and some tests with the oldest client libraries
 	scripts/install-test-servers
 	scripts/run-tests coord-spring-boot3-starter coord-memory@newest coord-spring-boot-starter@newest
+	scripts/test-oldest-clients
 
 conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
