@@ -1145,8 +1145,9 @@ abstract class XaParticipantContract {
                 XaParticipant<String> participant = openOnAServerThatFails(commit, down);
                 vote(participant, true);
                 if (called) {
+                    // The scan may act on the stored decision first. The call then fails while it looks for the branch.
                     assertThatThrownBy(() -> ask(participant, commit ? Operation.CONFIRM : Operation.CANCEL, "a", 1))
-                            .hasMessageFindingMatch("Database 'shop' (did not answer|failed at) the ");
+                            .hasMessageFindingMatch("Database 'shop' ((did not answer|failed at) the|did not list) ");
                 } else {
                     outcome = commit ? new InquiryReply.Confirm(1) : new InquiryReply.Cancel(1, "aborted");
                     await("its server fails", down::get);
