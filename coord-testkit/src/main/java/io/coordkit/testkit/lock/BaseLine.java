@@ -71,6 +71,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
             "parallel-", // of Reactor, through which Lettuce asks sentinels
             "JNA Cleaner",
             "mysql-cj-", // of JDBC drivers
+            "PostgreSQL-JDBC-Cleaner",
             "Cleaner-");
 
     private final List<Count> store = new ArrayList<>();
