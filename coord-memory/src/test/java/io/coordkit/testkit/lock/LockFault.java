@@ -11,7 +11,7 @@ enum LockFault {
     /** The tokens of two holders at a time interleave. */
     L1_GRANTS_A_HELD_LOCK_NOW_AND_THEN("L2"),
     /** Shows wherever tokens are compared. */
-    L2_REPEATS_A_TOKEN("L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68"),
+    L2_REPEATS_A_TOKEN("L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78"),
     /** Shows wherever a hold is entered again. */
     L3_REENTRY_DOES_NOT_COUNT("L72"),
     L4_BUSY_IS_CALLED_UNREACHABLE,
@@ -38,11 +38,11 @@ enum LockFault {
     /** Shows wherever closing a client must release its locks. */
     L17_CLOSE_DOES_NOTHING("L46", "L66"),
     /** Shows wherever a lock is asked for right after its release. */
-    L18_A_RELEASED_LOCK_RESTS_A_WHILE("L16", "L25", "L34", "L64", "L72"),
+    L18_A_RELEASED_LOCK_RESTS_A_WHILE("L16", "L25", "L34", "L64", "L72", "L79", "L82"),
     L19_RENEWS_AFTER_RELEASE,
     /** A leader is called in the same way. */
     L20_CALL_DOES_NOT_MIND_A_LOSS("L44"),
-    L21_ANYBODY_MAY_UNLOCK,
+    L21_ANYBODY_MAY_UNLOCK("L78", "L82"),
     L22_THE_SHORTEST_TTL_ENDS_THE_QUEUE,
     /** The repeat is the same as that of L6. */
     L23_A_REPEAT_HOLDS_TWICE("L6"),
@@ -77,26 +77,26 @@ enum LockFault {
     L48_AN_IMMEDIATE_RELEASE_DOES_NOTHING("L74", "L75"),
     L49_FREE_LOCKS_ARE_HELD_BY_NOBODY("L45", "L47", "L73", "L74", "L75"),
     /** Readers and writers are in two queues. */
-    L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74"),
+    L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74", "L77", "L82"),
     L51_EACH_READER_HAS_A_TOKEN_OF_ITS_OWN("L56", "L73"),
     L52_READERS_OVERTAKE_WRITERS("L53", "L54", "L55"),
     /** Shows wherever a reader waits. */
     L53_A_WAITING_READER_IS_NOT_WOKEN("L50", "L51", "L52", "L55", "L74"),
     L54_DEAD_READERS_STAY,
     /** Shows wherever a writer stops waiting. */
-    L55_A_WRITER_THAT_GIVES_UP_STAYS("L50", "L51", "L56"),
+    L55_A_WRITER_THAT_GIVES_UP_STAYS("L50", "L51", "L56", "L82"),
     L56_RENEWALS_OF_LOST_READERS_SUCCEED("L74"),
     L57_ONE_PERMIT_MORE("L58"),
     L58_A_PERMIT_THAT_IS_GIVEN_UP_STAYS("L57"),
     L59_PERMITS_ARE_FORCED_INTO_THEIR_RANGE,
     L60_A_THREAD_RUNS_UNTIL_THE_CLIENT_IS_CLOSED,
-    L61_AS_LOCK_IGNORES_INTERRUPTS,
+    L61_AS_LOCK_IGNORES_INTERRUPTS("L82"),
     /** Shows wherever a lock must stay taken although nobody renews it. */
     L62_THE_STORE_DOES_NOT_HEAR_OF_LEASES("L65", "L66", "L68", "L69", "L70", "L75"),
     /** Shows wherever a client waits for a lease to end. */
     L63_A_LEASE_NEVER_ENDS("L62"),
     /** Shows wherever a closed lease is acquired again. */
-    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68", "L75"),
+    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68", "L75", "L78"),
     /** The store gets the same request for an extension. */
     L65_A_CLOSED_HOLD_FREES_THE_LOCK("L66", "L68", "L69", "L70", "L71"),
     L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS,
