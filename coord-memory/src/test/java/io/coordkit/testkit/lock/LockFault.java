@@ -11,7 +11,8 @@ enum LockFault {
     /** The tokens of two holders at a time interleave. */
     L1_GRANTS_A_HELD_LOCK_NOW_AND_THEN("L2"),
     /** Shows wherever tokens are compared. */
-    L2_REPEATS_A_TOKEN("L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78"),
+    L2_REPEATS_A_TOKEN(
+            "L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78"),
     /** Shows wherever a hold is entered again. */
     L3_REENTRY_DOES_NOT_COUNT("L72"),
     L4_BUSY_IS_CALLED_UNREACHABLE,

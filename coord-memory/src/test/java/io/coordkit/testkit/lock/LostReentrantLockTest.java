@@ -72,10 +72,20 @@ class LostReentrantLockTest {
         }
         assertThat(lock.tryLock()).isTrue();
         lock.unlock();
-        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
-
         lock.lock();
         assertThat(lock.getHoldCount()).isOne();
+        lock.unlock();
+        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
+    }
+
+    @Test
+    void theOuterUnlockReportsTheLoss_alsoIfInnerCodeHasSkippedItsUnlock() {
+        FencedLock lock = client.mutex("a").asReentrantLock();
+        lock.lock();
+        lock.lock();
+        lose("a");
+        assertThat(lock.isHeldByCurrentThread()).isFalse();
+        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
     }
 
     /** An exception from the write lock's unlock would skip the read lock's unlock in the JDK's pattern. */

@@ -69,9 +69,10 @@ final class JdkLock implements FencedLock {
 
     private <E extends Exception> boolean tryEnter(Attempt<E> attempt) throws E {
         ThreadEntries entries = register.get(me());
-        return entries == null || entries.isLossShown() || entries.hasLostItsLease()
-                ? own(attempt.make())
-                : reenter(entries);
+        if (entries == null || entries.isLossShown() || entries.hasLostItsLease()) {
+            return own(attempt.make());
+        }
+        return reenter(entries);
     }
 
     /** Returns false if a reader wants to write. */
@@ -106,8 +107,7 @@ final class JdkLock implements FencedLock {
             } finally {
                 AwaitedRelease.release(entries.hold());
             }
-        } else if (entries.isReplaced()) { // the other entries may be abandoned, so this may be the last unlock
-            entries.lossShown();
+        } else if (entries.isLossShown()) { // the other entries may be abandoned, so this may be the last unlock
             entries.hold().check();
         }
     }

@@ -17,7 +17,6 @@ final class ThreadEntries {
     private long reads;
     private long writes;
     private @Nullable ThreadEntries lostBefore;
-    private boolean replaced;
     private volatile boolean lossShown;
 
     /** @param lost the entries that the thread has not unlocked, or null */
@@ -33,7 +32,7 @@ final class ThreadEntries {
 
     /** Keeps only the counts of still earlier entries, so that a thread that never unlocks builds no chain. */
     private void replace() {
-        replaced = true;
+        lossShown = true;
         if (lostBefore != null) {
             reads += lostBefore.reads;
             writes += lostBefore.writes;
@@ -67,11 +66,6 @@ final class ThreadEntries {
         return lostBefore;
     }
 
-    /** Returns whether the thread has got the lock anew since it lost this hold. */
-    boolean isReplaced() {
-        return replaced;
-    }
-
     /** Unlike {@link Hold#isHeld}, the check makes a passed deadline final, and begins the release in the store. */
     boolean isLost() {
         try {
@@ -91,6 +85,7 @@ final class ThreadEntries {
         lossShown = true;
     }
 
+    /** Returns whether the thread has learned of the loss, or has got the lock anew since. */
     boolean isLossShown() {
         return lossShown;
     }
