@@ -15,12 +15,17 @@ import io.coordkit.observe.CoordObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import reactor.core.publisher.Mono;
 
 /** A {@link Locked} call waits for the store to free its lock, but for a second at most. */
@@ -57,8 +62,8 @@ class LockedReleaseTest {
     }
 
     static class Orders {
-        @Locked("plain")
-        public String plain() {
+        @Locked("#{#name}")
+        public String plain(String name) {
             return "placed";
         }
 
@@ -81,7 +86,7 @@ class LockedReleaseTest {
         Mono<String> failing = Mono.error(new IllegalStateException("sold out"));
         long start = System.nanoTime();
         switch (kind) {
-            case "plain" -> assertThat(orders.plain()).isEqualTo("placed");
+            case "plain" -> assertThat(orders.plain(kind)).isEqualTo("placed");
             case "future" ->
                 assertThat(orders.future()).succeedsWithin(MAX_WAIT).isEqualTo("placed");
             case "mono" -> assertThat(orders.mono(kind, placed).block(MAX_WAIT)).isEqualTo("placed");
@@ -90,5 +95,16 @@ class LockedReleaseTest {
                         .hasMessage("sold out");
         }
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(5));
+    }
+
+    @Test
+    void theCallersTransaction_doesNotKeepItsConnectionForTheReleases() {
+        Orders orders = application.bean(Orders.class);
+        JdbcTransactionManager manager = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        TransactionStatus caller = manager.getTransaction(null);
+        IntStream.range(0, 10).forEach(item -> orders.plain("item " + item));
+        long start = System.nanoTime();
+        manager.commit(caller);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
     }
 }

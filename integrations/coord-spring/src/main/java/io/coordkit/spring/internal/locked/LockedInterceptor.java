@@ -4,6 +4,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
+import io.coordkit.spring.internal.CallerTransaction;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
@@ -55,9 +56,14 @@ final class LockedInterceptor implements MethodInterceptor {
 
     private @Nullable Object run(LockedCall call) throws Exception {
         Optional<Hold> hold = requests.acquire(call);
-        return hold.isPresent()
-                ? holds.run(call, hold.get(), () -> AwaitedRelease.release(hold.get()))
-                : call.method().skipped();
+        if (hold.isEmpty()) {
+            return call.method().skipped();
+        }
+        // At the end of the caller's transaction, the thread still has its connection. A lock in that database may need
+        // this very connection for its release, so the thread must not wait there.
+        boolean endsWithCaller = ThreadHolds.HAS_TRANSACTIONS && CallerTransaction.isOpen();
+        return holds.run(
+                call, hold.get(), endsWithCaller ? hold.get()::close : () -> AwaitedRelease.release(hold.get()));
     }
 
     private CompletableFuture<?> start(LockedMethod method, ProxyMethodInvocation call) {
