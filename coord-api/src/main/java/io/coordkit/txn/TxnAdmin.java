@@ -55,14 +55,15 @@ public interface TxnAdmin {
      * <p>A participant with an open branch asks for the outcome, and then confirms or cancels. If you also did that work
      * by hand, it would be done twice. So this method first stops the open branches of the TCC participants in this
      * process. They need attention until you settle or retry them with {@link BranchAdmin}. It cannot stop participants
-     * in other processes, so stop their branches yourself before any work by hand.
+     * in other processes, so stop their branches yourself before any work by hand. The branches of an undecided
+     * transaction are unknown and cancel themselves, so undo nothing by hand for those.
      *
      * @param commit the outcome that the operator expects: true for a commit, false for an abort
      * @param reason who does this and why, 1 to 300 characters; the log keeps it
      * @throws IllegalStateException if the transaction is decided in the opposite way, because a decision cannot be
      *     changed. Also if {@code commit} is true and the transaction is not decided
      * @throws TxnException if the log did not answer
-     * @throws io.coordkit.CoordException if an open branch could not be stopped; the transaction is not ended then
+     * @throws io.coordkit.CoordException if the stop of a branch has failed; the transaction is not ended then
      */
     TxnStatus force(String gid, boolean commit, String reason);
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.internal;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
@@ -78,21 +79,27 @@ public record OpenBranch(BranchDetails row, BranchAdmin admin) {
      * Stops those of the branches that have not ended.
      *
      * @return the sentences to append to a message for the operator; empty if all have ended
-     * @throws CoordException if one cannot be stopped. The transaction must then not be ended
+     * @throws CoordException if the database of one fails. The transaction must then not be ended
      */
     public static String stopAll(List<OpenBranch> branches, boolean commit, String reason) {
         List<OpenBranch> stopped = new ArrayList<>();
+        StringBuilder warnings = new StringBuilder();
         for (OpenBranch each : branches) {
-            if (!each.hasEnded() && ((Stoppable) each.admin).stopDecided(each.row.id(), commit, reason)) {
-                stopped.add(each);
+            try {
+                if (!each.hasEnded() && ((Stoppable) each.admin).stopDecided(each.row.id(), commit, reason)) {
+                    stopped.add(each);
+                }
+            } catch (ConfigurationException oldTable) { // it cannot be settled either, so force is the only way out
+                warnings.append(". Branch " + each.row.id() + " cannot be stopped, and its participant would repeat any"
+                        + " work by hand. " + oldTable.getMessage());
             }
         }
         String names = stopped.stream()
                 .map(branch -> branch.row.id() + " (" + branch.row.participant() + ")")
                 .collect(Collectors.joining(", "));
         return stopped.isEmpty()
-                ? ""
-                : ". These branches are stopped, so that work by hand does not happen twice: " + names
+                ? warnings.toString()
+                : warnings + ". These branches are stopped, so that work by hand does not happen twice: " + names
                         + ". Check and settle each one. Begin with: "
                         + stopped.get(0).showCommand();
     }

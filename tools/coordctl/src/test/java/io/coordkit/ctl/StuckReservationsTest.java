@@ -181,6 +181,17 @@ class StuckReservationsTest extends BranchCases {
     }
 
     @Test
+    void aTableWithoutNotes_doesNotPreventForce() throws Exception {
+        stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
+        byHand("ALTER TABLE coordkit_tcc_guard DROP COLUMN notes");
+
+        assertThat(ctl("txn force order --commit --reason x")
+                        .expect(ExitCode.DONE)
+                        .out())
+                .contains("order/1 cannot be stopped");
+    }
+
+    @Test
     void aTwoPhaseSetting_hidesNoBranchFromForce() throws Exception {
         stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
 
