@@ -19,13 +19,14 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 final class ProducerSerializers {
     private static final int MOST_WRAPPERS = 4;
 
-    /** These take any object, but can leave texts and bytes as they are. */
-    private static final String HARMLESS =
-            "org\\.springframework\\.kafka\\.support\\.serializer\\.(StringOrBytes|Delegating\\w*)Serializer";
+    private static final String OF_SPRING = "org.springframework.kafka.support.serializer.";
+
+    /** Takes any object, but leaves texts and bytes as they are. */
+    private static final String HARMLESS = OF_SPRING + "StringOrBytesSerializer";
 
     private ProducerSerializers() {}
 
-    /** Returns the class for a setting such as {@code value.serializer}; empty if a wrapper hides it. */
+    /** Returns the class for a setting such as {@code value.serializer}; empty if a wrapper or a delegation hides it. */
     static Optional<Class<?>> inUse(Producer<?, ?> producer, String key) {
         return Stream.<Object>iterate(
                         producer,
@@ -35,7 +36,8 @@ final class ProducerSerializers {
                 .filter(KafkaProducer.class::isInstance)
                 .findFirst()
                 .flatMap(inner -> onlyField(inner, ProducerConfig.class))
-                .map(config -> config.getClass(key));
+                .<Class<?>>map(config -> config.getClass(key))
+                .filter(type -> !type.getName().startsWith(OF_SPRING + "Delegating"));
     }
 
     private static <T> Optional<T> onlyField(Object owner, Class<T> type) {
@@ -55,7 +57,7 @@ final class ProducerSerializers {
 
     /** Whether the serializer takes any object. One for a single type either fits, or fails each record. */
     static boolean encodesAgain(Class<?> serializer) {
-        return !serializer.getName().matches(HARMLESS)
+        return !serializer.getName().equals(HARMLESS)
                 && Stream.of(serializer.getMethods()).anyMatch(ProducerSerializers::serializesAnyObject);
     }
 
