@@ -3,6 +3,9 @@ package io.coordkit.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
@@ -21,11 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Own writes stay apart from a transaction of the caller that is not among Spring's resources. */
+/** Own writes and inboxes inside a transaction of the caller that is not among Spring's resources. */
 @CoordkitServers
 class ForeignTransactionsTest {
 
@@ -82,6 +86,32 @@ class ForeignTransactionsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"JDBC, POSTGRESQL", "JPA, MARIADB"})
+    void failedWorkOfAnInbox_isNotCommittedWithAWrappersTransaction(Stack stack, Server server) throws Exception {
+        try (Shop shop =
+                new Shop(stack, server, server.create(), "", Map.of(), ForeignTransactionsTest::dynamic, any -> {})) {
+            Inbox inbox = shop.kit.outbox().inbox("orders");
+            String before = shop.account();
+            String repeated = shop.account();
+            String transaction = LocalTxUtil.startTransaction();
+            try {
+                new JdbcTemplate(shop.source).update(Shop.update(before));
+                Inbox.Action failing = connection -> {
+                    shop.execute(connection, Shop.update(repeated));
+                    throw new IllegalStateException("half done");
+                };
+                assertThat(catchThrowable(() -> inbox.once("order-1", failing))).hasMessage("half done");
+            } finally {
+                LocalTxUtil.commit(transaction);
+            }
+
+            assertThat(changed(shop.outside)).containsExactly(before);
+            assertThat(inbox.once("order-1", connection -> shop.change(connection, repeated)))
+                    .isTrue();
+        }
+    }
+
     @Test
     void jtaTransactionOfSpring_isSuspendedAndResumed(@TempDir Path folder) throws Exception {
         System.setProperty("com.atomikos.icatch.log_base_dir", folder.toString());
@@ -123,6 +153,17 @@ class ForeignTransactionsTest {
 
             assertThat(changed(jdbc))
                     .containsExactlyInAnyOrder("before commit", "order commit", "after commit", "order rollback");
+
+            ListAppender<ILoggingEvent> logged = new ListAppender<>();
+            Logger log = (Logger) LoggerFactory.getLogger("io.coordkit.spring.internal.JtaTransactions");
+            logged.start();
+            log.addAppender(logged);
+            for (String gid : List.of("nested", "nested again")) {
+                assertThat(order(context.getBean(Tcc.class), gid, connection -> caller.executeWithoutResult(any -> {})))
+                        .isNull();
+            }
+            log.detachAppender(logged);
+            assertThat(logged.list).singleElement().asString().contains("commits on its own");
         } finally {
             pool.close();
             atomikos.close();

@@ -1,8 +1,6 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -231,13 +229,11 @@ public final class CallerConnections {
         }
         return apart.orElseThrow(() -> new WrongTables(
                 "the data source may prepare its connections for the caller, and this one may belong to an open"
-                        + " transaction. Call run outside of a transaction, with a pool in auto-commit mode"));
+                        + " transaction. Call run outside of a transaction"
+                        + (caller.isComplete() ? "" : ", with a pool in auto-commit mode")));
     }
 
-    /**
-     * Whether the connection belongs to no transaction of the caller. A wrapper may have a transaction of its own, which
-     * the framework does not know. It then ignores or refuses all calls that would end it, so auto-commit stays off.
-     */
+    /** Whether the connection certainly belongs to no transaction of the caller. */
     private boolean isFree(ConnectionLoan prepared) throws SQLException {
         Connection connection = prepared.connection();
         if (connection.getAutoCommit()) {
@@ -247,20 +243,9 @@ public final class CallerConnections {
             return false;
         }
         connection.setNetworkTimeout(Runnable::run, limits.millis(prepared.networkTimeout()));
-        boolean obeys;
-        try {
-            Dialect.of(connection).endAbandonedTransaction(connection);
-            connection.setAutoCommit(true);
-            obeys = connection.getAutoCommit();
-            connection.setAutoCommit(false);
-        } catch (SQLException e) {
-            if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
-                throw e;
-            }
-            obeys = false;
-        }
+        boolean isFree = !WrapperTransaction.holds(connection);
         connection.setNetworkTimeout(Runnable::run, prepared.networkTimeout());
-        return obeys;
+        return isFree;
     }
 
     /** Empty if the connection's last user has left a failed transaction. */
@@ -308,8 +293,9 @@ public final class CallerConnections {
             fits = SqlExecutor.run(session, condition);
             if (fits && executor.unpreparedWarnings.tryPass()) {
                 log.warn("Own writes use a connection that the data source has not prepared for their caller, because"
-                        + " the pool is exhausted or has auto-commit off. That is harmless unless your wrapper of the"
-                        + " pool sets a tenant or user. If it does, check the written rows, and define a StepHook");
+                        + " the pool is exhausted, or the prepared one may belong to an open transaction. That is harmless"
+                        + " unless your wrapper of the pool sets a tenant or user. If it does, check the written rows, call"
+                        + " run outside of a transaction, and define a StepHook");
             }
             return fits ? Optional.of(session) : Optional.empty();
         } finally {

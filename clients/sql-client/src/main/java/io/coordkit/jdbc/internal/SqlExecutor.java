@@ -131,7 +131,9 @@ public final class SqlExecutor {
 
     /** As {@link #once(Work)}, on the connection that the data source gives to this thread. It never is the spare one. */
     public <T> T onceAsCaller(Work<T> work) throws SQLException {
-        return once(() -> connections.openAsCaller(limits), work);
+        return once(
+                () -> connections.openAsCaller(limits),
+                connections.isBarePool() ? work : session -> WrapperTransaction.undoIfItFails(session, work));
     }
 
     /** Returns the connections for one call that runs on this thread, and may wait for the database that long. */

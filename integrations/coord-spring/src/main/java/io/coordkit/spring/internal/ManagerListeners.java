@@ -43,6 +43,9 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
                 .anyMatch(type -> ClassUtils.isPresent(type, ManagerListeners.class.getClassLoader()))) {
             all.add(1, new Marker());
         }
+        if (OuterTransactions.HAS_JTA) {
+            JtaTransactions.warningFor(manager).ifPresent(all::add);
+        }
         manager.setTransactionExecutionListeners(all);
         return manager;
     }

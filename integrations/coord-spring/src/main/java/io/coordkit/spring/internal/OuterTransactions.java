@@ -23,7 +23,7 @@ import org.springframework.util.ClassUtils;
  * join one of another database, which can roll back after Coordkit's row has committed. Not thread-safe.
  */
 final class OuterTransactions implements AutoCloseable {
-    private static final boolean HAS_JTA =
+    static final boolean HAS_JTA =
             ClassUtils.isPresent("jakarta.transaction.TransactionManager", OuterTransactions.class.getClassLoader());
 
     private final boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();

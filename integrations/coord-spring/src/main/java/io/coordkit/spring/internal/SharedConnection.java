@@ -24,6 +24,12 @@ final class SharedConnection extends ConnectionHolder {
         return shared;
     }
 
+    /** Whether this thread runs such a transaction. */
+    static boolean isBound() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .anyMatch(SharedConnection.class::isInstance);
+    }
+
     /** Whether a manager that has joined wants a rollback. */
     static boolean isAnyRollbackOnly() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
