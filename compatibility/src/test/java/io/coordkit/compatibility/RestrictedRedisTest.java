@@ -108,6 +108,20 @@ class RestrictedRedisTest {
     }
 
     @Test
+    void userWithOnlyTheKeysOfItsLock_isNotRefused() throws Exception {
+        String uri = oneServer();
+        admit(servers, NO_CLUSTER);
+        try (LockClient locks = locks(uri)) {
+            locks.mutex("job").acquire(WAIT).closeAndWait(WAIT);
+        }
+        List<String> buckets = found("(ck:\\{\\d+})", servers.get(0).command("KEYS", "ck:*"));
+        admit(servers, NO_CLUSTER + " resetkeys ~" + buckets.get(0) + "*");
+        try (LockClient locks = locks(uri)) {
+            assertThat(locks.mutex("job").acquire(WAIT).isHeld()).isTrue();
+        }
+    }
+
+    @Test
     void listedRights_sufficeForRedlock() throws Exception {
         String uri = threeNodes();
         admit(servers, NO_CLUSTER);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,6 +24,9 @@ public final class CommandCheck {
     /** Other errors say nothing about rights. For example, a server may be full or lack replicas for a while. */
     private static final Pattern FORBIDDEN = Pattern.compile(
             "(?i)NOPERM|ACL failure|can't run|(?<!OOM command )not allowed|not supported|unsupported|unknown .*command");
+
+    /** A user may be limited to the keys of its own locks. */
+    private static final Pattern FORBIDDEN_KEY = Pattern.compile("NOPERM .* to access .*key");
 
     private final RedisScript script = RedisScript.load(CommandCheck.class, "try-commands");
     private final String subject;
@@ -57,6 +61,17 @@ public final class CommandCheck {
                         }
                     }
                     return refused;
+                })
+                .exceptionallyCompose(failure -> {
+                    if (!FORBIDDEN_KEY.matcher(RedisFailure.reason(failure)).lookingAt()) {
+                        return CompletableFuture.failedStage(failure);
+                    }
+                    log.warn(
+                            "This Redis user may not use the key '{}', so its rights are not checked. If calls for {}"
+                                    + " fail, allow it all keys with that prefix",
+                            redis.nameInRedis(key),
+                            subject);
+                    return CompletableFuture.completedStage(Set.of());
                 });
     }
 
