@@ -42,7 +42,7 @@ final class RedissonVersion {
         if (version.matches("3\\.\\d+\\..*") && Integer.parseInt(version.split("\\.", -1)[1]) < OLDEST_MINOR_OF_THREE) {
             throw new ConfigurationException("Coordkit needs Redisson 3.52 or Redisson 4, but the class path has "
                     + version + ". Upgrade Redisson. Or add the dependency io.coordkit:redis-lettuce, and give"
-                    + " Coordkit a Redis URI with the setting client=lettuce");
+                    + " Coordkit a Redis URI and a setting such as coordkit.locks.client=lettuce");
         }
     }
 
