@@ -39,7 +39,7 @@ class DockerSupportTest {
     @Test
     void aContainerThatIsStoppedEndsInOrder_andKeepsItsData() {
         // This server writes its data only when it stops.
-        try (RedisServer redis = RedisServer.start("--save", "3600 1")) {
+        try (RedisServer redis = RedisServer.start("--save", "3600", "1")) {
             redis.command("SET", "a", "1");
             redis.stop();
             assertThatThrownBy(() -> redis.command("PING")).isInstanceOf(IllegalStateException.class);
