@@ -100,7 +100,9 @@ class MigrationToolsTest {
             Map<String, Table> expected = new TreeMap<>(fresh);
             tables(database)
                     .forEach((name, old) -> expected.computeIfPresent(
-                            name, (same, table) -> new Table(table.columns(), table.indexes(), false, old.rows())));
+                            name,
+                            (same, table) ->
+                                    new Table(table.columns(), table.indexes(), old.hasOriginMark(), old.rows())));
 
             tool.migrate(kind, database, own, ALL);
 

@@ -158,7 +158,7 @@ class ForeignTransactionsTest {
             Logger log = (Logger) LoggerFactory.getLogger("io.coordkit.spring.internal.JtaTransactions");
             logged.start();
             log.addAppender(logged);
-            for (String gid : List.of("nested", "nested again")) {
+            for (String gid : List.of("nested", "nested-again")) {
                 assertThat(order(context.getBean(Tcc.class), gid, connection -> caller.executeWithoutResult(any -> {})))
                         .isNull();
             }
