@@ -118,9 +118,9 @@ final class LockState {
         }
         LockRequest current = request;
         String failure = current == null ? null : current.describeFailure();
-        if (current == null) { // still delayed
+        if (current == null && !waiter.waits()) { // the store has had its full time, and the delay still lasts
             waiters.fail(waiter, "the store has not acknowledged the last release", null);
-        } else if (failure == null) {
+        } else if (current == null || failure == null) {
             waiters.refuse(waiter, "busy");
         } else {
             waiters.fail(waiter, failure, current.failures().last());

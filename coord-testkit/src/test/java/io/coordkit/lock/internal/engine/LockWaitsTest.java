@@ -147,6 +147,20 @@ class LockWaitsTest extends LockTransitions {
     }
 
     @Test
+    void shortWait_behindAnUnansweredRelease_reportsTheSilentStore() {
+        state.delay(true);
+        Waiter brief = Waiter.withShortWait(time.nanoTime());
+        assertThat(state.join(brief)).isTrue();
+
+        state.timeOutAfterAnswer(brief);
+        assertThat(carriedOut()).isEmpty();
+        state.timeOut(brief);
+
+        assertThat(carriedOut()).containsExactly("LockNotAcquired");
+        assertFailed(brief, LockUnreachableException.class, "last release");
+    }
+
+    @Test
     void shutDown_endsPresentAndLaterWaits_andLeavesTheQueueOfTheStore() {
         Waiter waiter = waitForBusyLock();
 
