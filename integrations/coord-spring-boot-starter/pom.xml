@@ -132,6 +132,13 @@
       <artifactId>dynamic-datasource-spring</artifactId>
       <version>${dynamic-datasource.version}</version>
       <scope>test</scope>
+      <exclusions>
+        <!-- Too old for this Spring. -->
+        <exclusion>
+          <groupId>org.mybatis</groupId>
+          <artifactId>mybatis-spring</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.baomidou</groupId>
