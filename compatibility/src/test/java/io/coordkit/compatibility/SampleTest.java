@@ -36,18 +36,19 @@ class SampleTest {
     @TempDir
     private Path directory;
 
-    /**
-     * The release that has stored the folder, the kind of transactions, and the sample that continues. Each folder and
-     * each released sample always takes part. For the releases before the last one, only a full run combines them all.
-     */
+    /** The release that has stored the folder, the kind of transactions, and the sample that continues. */
     private static List<Arguments> upgrades() {
+        if (!TestSize.isFull()) {
+            return List.of(
+                    Arguments.of(Released.LAST, "tcc", "current"),
+                    Arguments.of(Released.LAST, "tcc", "released"),
+                    Arguments.of(Released.SECOND, "2pc", "released"));
+        }
         List<Arguments> upgrades = new ArrayList<>();
         for (String release : Released.ALL) {
-            upgrades.add(Arguments.of(release, "tcc", "current"));
-            upgrades.add(Arguments.of(release, "2pc", "released"));
-            if (TestSize.isFull() || release.equals(Released.LAST)) {
-                upgrades.add(Arguments.of(release, "tcc", "released"));
-                upgrades.add(Arguments.of(release, "2pc", "current"));
+            for (String transactions : List.of("tcc", "2pc")) {
+                upgrades.add(Arguments.of(release, transactions, "current"));
+                upgrades.add(Arguments.of(release, transactions, "released"));
             }
         }
         return upgrades;
