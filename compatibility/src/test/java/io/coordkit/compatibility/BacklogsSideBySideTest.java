@@ -32,8 +32,8 @@ class BacklogsSideBySideTest {
             Arguments.of(Released.THIRD, Database.POSTGRESQL),
             Arguments.of(Released.FOURTH, Database.POSTGRESQL),
             Arguments.of(Released.LAST, Database.MARIADB));
-    static final List<Arguments> UPGRADED = TestSize.everyNth(4, 0, CASES);
-    static final List<Arguments> ROLLED_BACK = TestSize.everyNth(4, 1, CASES);
+    static final List<Arguments> UPGRADED = TestSize.everyNth(CASES.size(), 0, CASES);
+    static final List<Arguments> ROLLED_BACK = TestSize.everyNth(CASES.size(), 1, CASES);
 
     @TempDir
     private Path directory;
