@@ -17,7 +17,7 @@ final class RedisTable {
 
     private final Map<String, Map<String, Double>> rows = new LinkedHashMap<>();
 
-    /** Runs all comparisons, which takes about two minutes. */
+    /** Runs all comparisons, which takes about three minutes. */
     static RedisTable measure() throws Exception {
         RedisTable table = new RedisTable();
         try (RedisPeers peers = new RedisPeers()) {
