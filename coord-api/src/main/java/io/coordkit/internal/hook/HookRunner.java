@@ -2,6 +2,7 @@ package io.coordkit.internal.hook;
 
 import io.coordkit.StepHook;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.TxnException;
 import java.util.Map;
@@ -17,6 +18,7 @@ public final class HookRunner {
     private static final ThreadLocal<Boolean> IS_IN_HOOK = ThreadLocal.withInitial(() -> false);
 
     private final Supplier<Optional<StepHook>> hook;
+    private final StackTraces traces = new StackTraces();
 
     /** @param hook is asked for each call, because a bean may not exist yet when a part opens */
     public HookRunner(Supplier<Optional<StepHook>> hook) {
@@ -55,7 +57,7 @@ public final class HookRunner {
         if (found.isEmpty()) {
             return work.run();
         }
-        HookedCall<T, E> call = new HookedCall<>(name, id, input.get(), work);
+        HookedCall<T, E> call = new HookedCall<>(name, id, input.get(), work, traces);
         Map<String, String> logged = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
         boolean wasInHook = isInHook();
         IS_IN_HOOK.set(true);

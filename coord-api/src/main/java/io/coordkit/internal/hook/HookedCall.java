@@ -5,6 +5,7 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.txn.TxnException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,17 +21,19 @@ final class HookedCall<T, E extends Exception> implements StepHook.Call {
     private final String id;
     private final Object input;
     private final WorkGate.Work<T, E> work;
+    private final StackTraces traces;
 
     private boolean mayRun = true;
 
     /** Returns or throws what the work did; null until the work has ended. */
     private WorkGate.@Nullable Work<T, E> outcome;
 
-    HookedCall(String name, String id, Object input, WorkGate.Work<T, E> work) {
+    HookedCall(String name, String id, Object input, WorkGate.Work<T, E> work, StackTraces traces) {
         this.name = name;
         this.id = id;
         this.input = input;
         this.work = work;
+        this.traces = traces;
     }
 
     T runIn(StepHook hook) throws E {
@@ -58,10 +61,11 @@ final class HookedCall<T, E extends Exception> implements StepHook.Call {
         }
         log.error(
                 "The hook has failed after {}. The outcome stands, but the thread may have kept the tenant or user."
-                        + " Correct the hook. {}",
+                        + " Correct the hook. Cause: {}. {}",
                 this,
+                LogText.brief(shown),
                 Runbook.APPLICATION_CODE.see(),
-                shown);
+                traces.ifDue(name, shown));
     }
 
     private void runWork() {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.internal;
 
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
 import java.util.concurrent.RejectedExecutionException;
@@ -12,6 +13,7 @@ public final class ServerFailures {
     private final String repetition;
     private final Throttle warnings = Throttle.forWarnings();
     private final AtomicLong suppressed = new AtomicLong();
+    private final StackTraces traces = new StackTraces();
 
     /** @param repetition the sentence that says who repeats a call */
     public ServerFailures(Logger log, String repetition) {
@@ -25,7 +27,7 @@ public final class ServerFailures {
 
     public void report(Object call, Throwable cause) {
         if (!isBusy(cause)) {
-            log.warn("{} failed: {}. {}", call, FailureText.of(cause), repetition, cause);
+            log.warn("{} failed: {}. {}", call, FailureText.of(cause), repetition, traces.ifDue(cause));
         } else if (warnings.tryPass()) {
             log.warn(
                     "{} was turned away as busy, and {} more calls since the last warning: {}. {}",

@@ -4,6 +4,7 @@ import io.coordkit.txn.grpc.v1.OutcomeAnswer;
 import io.coordkit.txn.grpc.v1.OutcomeQuestion;
 import io.coordkit.txn.grpc.v1.OutcomesGrpc;
 import io.coordkit.txn.internal.NamedLogs;
+import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
@@ -23,6 +24,7 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
     private static final Logger log = LoggerFactory.getLogger(OutcomeService.class);
 
     private final Map<String, InquiryEndpoint> homes;
+    private final ServerFailures failures = new ServerFailures(log, "The participant asks again");
 
     OutcomeService(Map<String, InquiryEndpoint> homes) {
         this.homes = Map.copyOf(homes);
@@ -55,11 +57,7 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
                 Throwable cause = failure instanceof CompletionException && failure.getCause() != null
                         ? failure.getCause()
                         : failure;
-                log.warn(
-                        "Inquiry gid={} branch={} failed. The participant asks again",
-                        inquiry.gid(),
-                        inquiry.branch(),
-                        cause);
+                failures.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
                 answer.onError(
                         Status.UNKNOWN.withDescription(cause.getMessage()).asException());
             } else {

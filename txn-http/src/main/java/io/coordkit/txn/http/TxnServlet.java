@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import io.coordkit.txn.internal.FailureText;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -51,7 +52,7 @@ public final class TxnServlet extends HttpServlet {
             Thread.currentThread().interrupt();
             return HttpAnswer.error(500, "The server was interrupted while it waited for the answer");
         } catch (ExecutionException | TimeoutException e) {
-            logger.warn("An endpoint has not answered a request. Its sender repeats it", e);
+            logger.warn("An endpoint has not answered a request. Its sender repeats it. Cause: {}", FailureText.of(e));
             return HttpAnswer.error(500, "The endpoint has not answered");
         }
     }

@@ -2,7 +2,7 @@ package io.coordkit.txn.outbox;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.outbox.internal.StoppedMessages;
 import io.coordkit.txn.internal.FailureText;
@@ -22,6 +22,7 @@ final class DeliveryFailureReports {
     private final SenderParts parts;
     private final Throttle failures = Throttle.forWarnings();
     private final Throttle lateReturns = Throttle.forWarnings();
+    private final StackTraces traces = new StackTraces();
 
     DeliveryFailureReports(String name, SenderParts parts) {
         this.name = name;
@@ -60,7 +61,7 @@ final class DeliveryFailureReports {
                     advice,
                     Runbook.MESSAGE.see(),
                     TxnCommands.message("show", stored.id()),
-                    cause == null ? null : SecretMasking.hide(cause));
+                    cause == null ? null : traces.ifDue(cause));
         } else {
             log.debug("Message {} to '{}' failed in attempt {}: {}", stored.id(), name, attempt, error);
         }

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
@@ -22,6 +23,7 @@ final class SagaReports {
 
     private final CoordObserver observer;
     final boolean isObserved;
+    final StackTraces traces = new StackTraces();
 
     /** The callers that wait, by the run of their saga. A list is replaced, and never changed. */
     private final Map<String, List<Semaphore>> waiters = new ConcurrentHashMap<>();

@@ -3,7 +3,6 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
@@ -264,7 +263,6 @@ final class StepAttempt<I> {
         if (engine.gate.hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt
             return new SagaChange(row).release(Duration.ZERO);
         }
-        Throwable shown = SecretMasking.hide(LogText.printable(failure));
         String error = LogText.brief(FailureText.of(failure));
         Optional<SagaChange> unusual = Optional.ofNullable(remoteCall).flatMap(call -> call.unusual(failure, error));
         if (unusual.isPresent()) {
@@ -275,7 +273,11 @@ final class StepAttempt<I> {
             change.count(StepNotes.Note.TIMEOUTS);
         }
         if (row.attempts == 0) {
-            log.warn("{}: the call has failed: {}", row, error, shown);
+            log.warn(
+                    "{}: the call has failed: {}",
+                    row,
+                    error,
+                    engine.reports.traces.ifDue(row.current().name(), failure));
         }
         // A forbidden statement, such as a commit, would fail each time.
         boolean isHopeless = row.current().kind() == StepList.Kind.LOCAL

@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
@@ -9,6 +10,7 @@ import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.core.internal.SharedConfirms;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,6 +39,7 @@ final class ListConfirms implements SharedConfirms {
     private final StatementSetting shortWait;
     private final AtomicBoolean hasSeenHook = new AtomicBoolean();
     private final Throttle warnings = Throttle.forWarnings();
+    private final StackTraces traces = new StackTraces();
 
     ListConfirms(
             ParticipantRuntime runtime,
@@ -96,7 +99,12 @@ final class ListConfirms implements SharedConfirms {
         if (failure instanceof UnusualBranch || SqlErrors.isContention(failure) || !warnings.tryPass()) {
             log.debug(text, participant, name, failure);
         } else {
-            log.warn(text + ". If they succeed alone, correct the confirm of the list", participant, name, failure);
+            log.warn(
+                    text + ". If they succeed alone, correct the confirm of the list. Cause: {}",
+                    participant,
+                    name,
+                    FailureText.of(failure),
+                    traces.ifDue(failure));
         }
     }
 

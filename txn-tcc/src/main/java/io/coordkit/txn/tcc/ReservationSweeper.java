@@ -4,6 +4,7 @@ import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.concurrent.SharedPoll;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
@@ -12,6 +13,7 @@ import io.coordkit.txn.coordinator.internal.AnswerText;
 import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.QueuedCall;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -110,13 +112,14 @@ final class ReservationSweeper {
 
     static ReservationSweeper of(
             ParticipantRuntime runtime, SqlExecutor database, ReservationTable table, ParticipantBranches branches) {
+        StackTraces traces = new StackTraces();
         return new ReservationSweeper(
                 database,
                 table,
                 runtime.stores().pollOf(runtime.client().source(), table.name()),
                 NonBlockingInquiries.of(runtime.homes(), runtime.scheduler()),
                 runtime.client().threads(),
-                call -> end(runtime.workers(), branches, call),
+                call -> end(runtime.workers(), branches, call, traces),
                 runtime.ttl(),
                 // The retention counts from the deadline, and a branch may end that much earlier.
                 runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
@@ -142,7 +145,8 @@ final class ReservationSweeper {
     }
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
-    private static void end(ParticipantWorkers workers, ParticipantBranches branches, BranchCall call) {
+    private static void end(
+            ParticipantWorkers workers, ParticipantBranches branches, BranchCall call, StackTraces traces) {
         var unused = workers.submit(
                         workers.served(),
                         QueuedCall.afterInquiry(call),
@@ -150,7 +154,11 @@ final class ReservationSweeper {
                         () -> branches.isOvertaken(call))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        logger.warn("{} after an inquiry failed. The log is asked again later", call, failure);
+                        logger.warn(
+                                "{} after an inquiry failed. The log is asked again later. Cause: {}",
+                                call,
+                                FailureText.of(failure),
+                                traces.ifDue(failure));
                     } else if (answer.reply() instanceof BranchReply.Refused refused) {
                         logger.info("{} after an inquiry was refused: {}", call, refused.reason());
                     }

@@ -6,6 +6,7 @@ import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.BranchCall;
@@ -276,11 +277,11 @@ final class SecondPhase {
         } catch (RuntimeException e) { // may also be a defect in the log
             Duration delay = runtime.delay(failures);
             log.warn(
-                    "Transaction {}: the log could not mark it as needing attention, next attempt in {} ms. {}",
+                    "Transaction {}: the log could not mark it as needing attention, next attempt in {} ms: {}. {}",
                     transaction.gid(),
                     delay.toMillis(),
-                    Runbook.FAILING_COORDINATOR.see(),
-                    e);
+                    FailureText.of(e),
+                    Runbook.FAILING_COORDINATOR.see());
             runtime.threads()
                     .scheduler()
                     .schedule(delay, () -> runtime.threads().onLogThread(() -> mark(problems, failures + 1)));

@@ -175,7 +175,10 @@ final class TransactionRecovery {
         try {
             return runtime.log().find(gid);
         } catch (UnreadableEntryException e) {
-            log.warn("Transaction {}: it stays unfinished until a version that can read it starts", gid, e);
+            log.warn(
+                    "Transaction {}: it stays unfinished until a version that can read it starts: {}",
+                    gid,
+                    e.getMessage());
             return Optional.empty();
         }
     }

@@ -1,10 +1,12 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
@@ -31,6 +33,7 @@ final class TransactionRunner {
     private final TransactionRecovery recovery;
     private final UnknownOutcomes unknown;
     private final RunningCalls calls = new RunningCalls();
+    private final StackTraces traces = new StackTraces();
     private final RecentAborts recentAborts;
 
     TransactionRunner(CoordinatorRuntime runtime) {
@@ -165,10 +168,11 @@ final class TransactionRunner {
             // The decision may still have been written. Only the log knows.
             log.warn(
                     "Transaction {}: it is unknown whether the log has stored the decision '{}'. The log is asked"
-                            + " until it answers",
+                            + " until it answers. Cause: {}",
                     gid,
                     proposal.decision(),
-                    e);
+                    FailureText.of(e),
+                    traces.ifDue(e));
             unknown.resolve(proposal.aborting("the transaction log did not answer in time"), resolved -> {
                 var unusedEnd = phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime());
             });

@@ -179,9 +179,9 @@ public final class LeaseTable {
                     was.branches()));
         } catch (UnreadableEntryException e) {
             logger.error(
-                    "A transaction stays unfinished until a version that can read it starts. {}",
-                    Runbook.UNFINISHED_TRANSACTION.see(),
-                    e);
+                    "A transaction stays unfinished until a version that can read it starts: {}. {}",
+                    e.getMessage(),
+                    Runbook.UNFINISHED_TRANSACTION.see());
             return Optional.empty();
         }
     }
