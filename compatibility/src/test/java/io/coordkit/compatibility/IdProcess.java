@@ -71,7 +71,7 @@ final class IdProcess {
     }
 
     /** Repeats the call while a store does not answer, because several new processes start at the same time. */
-    private static <T> T patiently(Supplier<T> call) throws InterruptedException {
+    static <T> T patiently(Supplier<T> call) throws InterruptedException {
         long giveUp = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             try {

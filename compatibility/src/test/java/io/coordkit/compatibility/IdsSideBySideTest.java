@@ -2,7 +2,14 @@ package io.coordkit.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitConfig;
+import io.coordkit.id.snowflake.SnowflakeIds;
+import io.coordkit.id.spi.WorkerRecords;
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.Servers;
 import java.io.Writer;
@@ -13,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("compatibility")
 class IdsSideBySideTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
+    private static final Duration WINDOW = Duration.ofSeconds(3);
     private static final int PROCESSES = TestSize.of(3, 6);
 
     @TempDir
@@ -77,6 +87,75 @@ class IdsSideBySideTest {
                 .doesNotHaveDuplicates();
     }
 
+    @Test
+    void generatorWhoseNumberAReleasedProcessHasTaken_continues_onEveryStore() throws Exception {
+        Map<String, Map<String, String>> tags = new TreeMap<>();
+        Map.of(
+                        "worker-lost-sql", Database.MARIADB.createUrl(),
+                        "worker-lost-postgresql", Database.POSTGRESQL.createUrl(),
+                        "worker-lost-redis", Servers.shared().redis().uri(),
+                        "worker-lost-etcd", "etcd://" + Servers.shared().etcd().address(),
+                        "worker-lost-zookeeper",
+                                "zk://" + Servers.shared().zooKeeper().address())
+                .forEach((tag, store) -> tags.put(tag, Map.of("worker-store", store, "window", WINDOW.toString())));
+        Files.createDirectory(ids(0).getParent());
+        List<String> arguments = new ArrayList<>(List.of(write(tags).toString(), ids(0).toString(), "2"));
+        arguments.addAll(tags.keySet());
+        RenewalGate renewals = new RenewalGate();
+        List<String> issued = new ArrayList<>();
+
+        CoordkitConfig config = CoordkitConfig.fromProperties(properties(tags));
+        try (Coordkit kit = IdProcess.patiently(() -> Coordkit.open(config, renewals))) {
+            Map<String, Long> before = new TreeMap<>();
+            for (String tag : tags.keySet()) {
+                before.put(tag, IdProcess.patiently(kit.ids(tag)::next));
+            }
+            renewals.isShut = true;
+            Patiently.await(
+                    "the leases expire",
+                    LONG_ENOUGH,
+                    () -> renewals.stopped.size() == tags.size()
+                            && tags.keySet().stream()
+                                    .flatMap(tag -> ((SnowflakeIds) kit.ids(tag)).view().workers().stream())
+                                    .noneMatch(WorkerRecords.Entry::taken));
+            try (ChildJvm released = ChildJvm.startOn(
+                    Released.classPath(Released.LAST), IdProcess.class, output(0), arguments.toArray(String[]::new))) {
+                Patiently.await("the released process has its numbers", LONG_ENOUGH, () -> Files.exists(ids(0)));
+                renewals.isShut = false;
+                Patiently.await("all losses are noticed", LONG_ENOUGH, () -> renewals.lost.size() == tags.size());
+                for (String tag : tags.keySet()) {
+                    assertThat(IdProcess.patiently(kit.ids(tag)::next)).isGreaterThan(before.get(tag));
+                }
+                Files.createFile(ids(1)); // the released process begins to issue ids
+                for (int i = 0; i < 10 * IdProcess.IDS; i++) {
+                    for (String tag : tags.keySet()) {
+                        issued.add(tag + " " + IdProcess.patiently(kit.ids(tag)::next));
+                    }
+                }
+                assertThat(released.waitFor(LONG_ENOUGH)).hasValue(0);
+            }
+        }
+        issued.addAll(Files.readAllLines(ids(0)));
+        assertThat(issued).doesNotHaveDuplicates();
+    }
+
+    /** Stops the threads that renew worker numbers, as a pause of the process would. */
+    private static final class RenewalGate implements CoordObserver {
+        final Set<String> stopped = ConcurrentHashMap.newKeySet();
+        final Set<String> lost = ConcurrentHashMap.newKeySet();
+        volatile boolean isShut;
+
+        @Override
+        public void on(CoordEvent event) {
+            if (event instanceof CoordEvent.WorkerLeaseLost loss) {
+                lost.add(loss.tag());
+            } else if (isShut && event instanceof CoordEvent.WorkerLeaseRenewed renewal) {
+                stopped.add(renewal.tag());
+                Patiently.await("the pause ends", LONG_ENOUGH, () -> !isShut);
+            }
+        }
+    }
+
     private Path ids(int process) {
         return directory.resolve("ids").resolve("of-" + process);
     }
@@ -85,16 +164,20 @@ class IdsSideBySideTest {
         return directory.resolve("output-" + process);
     }
 
-    private Path write(Map<String, Map<String, String>> tags) throws Exception {
+    private static Properties properties(Map<String, Map<String, String>> tags) {
         Properties properties = new Properties();
         tags.forEach((tag, settings) -> {
             String prefix = "coordkit.ids." + tag + ".";
             properties.setProperty(prefix + "type", tag.startsWith("worker") ? "snowflake" : "segment");
             settings.forEach((key, value) -> properties.setProperty(prefix + key, value));
         });
+        return properties;
+    }
+
+    private Path write(Map<String, Map<String, String>> tags) throws Exception {
         Path file = directory.resolve("settings.properties");
         try (Writer writer = Files.newBufferedWriter(file)) {
-            properties.store(writer, null);
+            properties(tags).store(writer, null);
         }
         return file;
     }

@@ -2,8 +2,9 @@ package io.coordkit.id;
 
 /**
  * The generator has lost the lease of its worker number, usually because the lease expired and another generator has
- * taken the number. The generator issues no more ids. Its earlier ids are unique, because it used only times that were
- * reserved for it. To continue, open a new generator, which leases another number.
+ * taken the number. Its earlier ids are unique, because it used only times that were reserved for it.
+ *
+ * <p>A generator leases another number by itself, so try again later. A {@link WorkerLease} stays lost.
  */
 public final class WorkerLeaseLostException extends IdUnavailableException {
     private static final long serialVersionUID = 1L;
@@ -16,7 +17,8 @@ public final class WorkerLeaseLostException extends IdUnavailableException {
         super(
                 Kind.LOST,
                 tag,
-                "the lease of worker number " + worker + " is lost: " + reason + ". Open a new generator",
+                "the lease of worker number " + worker + " is lost: " + reason
+                        + ". Ids continue when the generator has another number",
                 null);
         this.worker = worker;
         this.reason = reason;

@@ -79,11 +79,14 @@ public interface CoordEvent {
 
     /**
      * The lease of a worker number could not be renewed, for example because the store did not answer. The generator
-     * can still issue ids until its reserved time ends.
+     * can still issue ids until its reserved time ends. Also reports each failed attempt to replace a lost number.
      */
     record WorkerLeaseRenewalFailed(String tag, int worker, String error) implements CoordEvent {}
 
-    /** An id generator has lost its worker number to another generator, and issues no more ids. */
+    /**
+     * An id generator has lost its worker number to another generator. It issues no ids until it has another number,
+     * which {@link WorkerLeaseAcquired} reports.
+     */
     record WorkerLeaseLost(String tag, int worker, String reason) implements CoordEvent {}
 
     /** An id generator has returned its worker number. None of its ids contains a later time than {@code lastUsed}. */

@@ -2,7 +2,6 @@ package io.coordkit.id.snowflake;
 
 import io.coordkit.CoordException.Kind;
 import io.coordkit.id.IdUnavailableException;
-import io.coordkit.id.WorkerLeaseLostException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,17 +19,26 @@ final class DelayedClaims {
     private final SnowflakeLayout layout;
     private final Duration maxWait;
     private final IdPositions positions;
-    private final LeaseRenewer renewer;
+    private final LeaseState lease;
     private final LongSupplier ticker;
     private final ClockWait clockWait;
-    private volatile boolean closed;
+
+    /** What waiting callers must know about the lease of the worker number. */
+    interface LeaseState {
+        /** Throws an {@link IdUnavailableException} if the number is lost or the generator is closed. */
+        void requireUsable();
+
+        /** The error of the latest renewal, or null if it succeeded. */
+        @Nullable
+        IdUnavailableException renewalFailure();
+    }
 
     DelayedClaims(
             String tag,
             int worker,
             SnowflakeOptions options,
             IdPositions positions,
-            LeaseRenewer renewer,
+            LeaseState lease,
             LongSupplier ticker,
             ClockWait clockWait) {
         this.tag = tag;
@@ -39,7 +47,7 @@ final class DelayedClaims {
         this.layout = options.layout();
         this.maxWait = options.patience().plus(layout.unit());
         this.positions = positions;
-        this.renewer = renewer;
+        this.lease = lease;
         this.ticker = ticker;
         this.clockWait = clockWait;
     }
@@ -88,24 +96,6 @@ final class DelayedClaims {
         }
     }
 
-    /** Ends all waits with an exception. */
-    void close() {
-        closed = true;
-    }
-
-    /** Returns the exception for a generator that issues no more ids, because its lease is lost or it was closed. */
-    IdUnavailableException endOfIds() {
-        return renewer.failure() instanceof WorkerLeaseLostException lost
-                ? new WorkerLeaseLostException(tag, worker, lost.reason())
-                : new IdUnavailableException(Kind.REFUSED, tag, "the generator is closed", null);
-    }
-
-    private void requireOpen() {
-        if (closed || positions.hasEnded()) {
-            throw endOfIds();
-        }
-    }
-
     /** Holds when the time in a claimed position has begun. */
     private final class TimeReached implements ClockWait.Condition {
         private final long position;
@@ -116,7 +106,7 @@ final class DelayedClaims {
 
         @Override
         public long nanosLeft() {
-            requireOpen();
+            lease.requireUsable();
             return positions.nanosUntil(position);
         }
 
@@ -151,7 +141,7 @@ final class DelayedClaims {
 
         @Override
         public long nanosLeft() {
-            requireOpen();
+            lease.requireUsable();
             positions.followWallClock();
             if (positions.isAvailable(above)) {
                 return 0;
@@ -159,6 +149,7 @@ final class DelayedClaims {
             IssueWindow window = positions.window();
             long needed = neededUnit(window);
             if (needed > layout.lastUnit()) {
+                lease.requireUsable(); // positions that have just ended also look used up
                 throw new IdUnavailableException(
                         Kind.NOT_CONFIGURED,
                         tag,
@@ -173,7 +164,7 @@ final class DelayedClaims {
                 return window.nanosUntil(goal - queue, ticker.getAsLong());
             }
             long waited = ticker.getAsLong() - started;
-            IdUnavailableException failure = renewer.failure();
+            IdUnavailableException failure = lease.renewalFailure();
             if (failure != null && waited >= failuresIgnoredFor.toNanos()) {
                 throw windowEnded(window, "the latest renewal failed: " + failure.getMessage(), failure);
             }

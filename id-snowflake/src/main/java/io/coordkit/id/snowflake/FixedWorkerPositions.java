@@ -31,11 +31,11 @@ final class FixedWorkerPositions {
 
     static final FixedWorkerPositions OF_THIS_PROCESS = new FixedWorkerPositions();
 
-    private final Map<WorkerNumber, List<Entry>> entries = new HashMap<>();
+    private final Map<FixedNumber, List<Entry>> entries = new HashMap<>();
     private final Map<InstantSource, Instant> dropped = new WeakHashMap<>();
     private int sweepAt = FIRST_SWEEP;
 
-    private record WorkerNumber(String tag, int worker, InstantSource clock) {}
+    private record FixedNumber(String tag, int worker, InstantSource clock) {}
 
     /** @param handle an object that all generators with these positions refer to */
     private record Entry(SnowflakeOptions options, IdPositions positions, WeakReference<Handle> handle) {
@@ -66,7 +66,7 @@ final class FixedWorkerPositions {
             WorkerWindow window,
             SnowflakeOptions options,
             LongSupplier ticker) {
-        WorkerNumber number = new WorkerNumber(tag, worker, clock);
+        FixedNumber number = new FixedNumber(tag, worker, clock);
         List<Entry> known = entries.getOrDefault(number, List.of());
         for (Entry entry : known) {
             if (entry.hasSameIds(options)) {
@@ -94,7 +94,7 @@ final class FixedWorkerPositions {
         return register(number, options, new IdPositions(first, options, ticker, clock, before));
     }
 
-    private Handle register(WorkerNumber number, SnowflakeOptions options, IdPositions positions) {
+    private Handle register(FixedNumber number, SnowflakeOptions options, IdPositions positions) {
         Handle handle = new Handle(positions);
         List<Entry> all = entries.computeIfAbsent(number, any -> new ArrayList<>(1));
         all.removeIf(entry -> entry.positions == positions);

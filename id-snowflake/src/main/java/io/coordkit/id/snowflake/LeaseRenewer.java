@@ -3,24 +3,21 @@ package io.coordkit.id.snowflake;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseLostException;
+import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerWindow;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
-import java.util.function.ObjLongConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews the lease of a worker number four times per window, or 20 times per window while renewals fail. The window is
- * the time that the store reserves for the generator. Renewals run on a thread of their own, because a call to the
- * store can take long. Thread-safe.
+ * Keeps a generator supplied with a worker number. Renews the lease four times per window, and leases another number if
+ * that one is lost. After a failure, it tries 20 times per window. The window is the time that the store reserves for
+ * the generator. This runs on a thread of its own, because a call to the store can take long. Thread-safe.
  */
 final class LeaseRenewer {
     private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
@@ -28,125 +25,152 @@ final class LeaseRenewer {
     private static final int RETRIES_PER_WINDOW = 20;
 
     private final String tag;
-    private final WorkerLease lease;
-    private final Duration window;
+    private final WorkerLeaseSource source;
+    private final SnowflakeOptions options;
     private final CoordObserver observer;
-    private final LongSupplier ticker;
-    private final ObjLongConsumer<WorkerWindow> onRenewed;
-    private final Runnable onLost;
     private final Threads threads = Threads.ofOpener();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile @Nullable IdUnavailableException failure;
+    private volatile WorkerNumber number;
 
-    /**
-     * @param onRenewed receives the new window after each renewal, and the ticker's value before the renewal
-     * @param onLost runs once if another generator has taken the worker number
-     */
     LeaseRenewer(
             String tag,
-            WorkerLease lease,
-            Duration window,
+            WorkerLeaseSource source,
+            SnowflakeOptions options,
             CoordObserver observer,
-            LongSupplier ticker,
-            ObjLongConsumer<WorkerWindow> onRenewed,
-            Runnable onLost) {
+            WorkerNumber first) {
         this.tag = tag;
-        this.lease = lease;
-        this.window = window;
+        this.source = source;
+        this.options = options;
         this.observer = observer;
-        this.ticker = ticker;
-        this.onRenewed = onRenewed;
-        this.onLost = onLost;
+        this.number = first;
     }
 
     void start() {
-        if (lease.window().isEndless()) {
-            return;
+        if (!number.lease().window().isEndless()) {
+            threads.start("coordkit-worker-lease-" + tag, this::renewUntilClosed);
         }
-        threads.start("coordkit-worker-lease-" + tag, this::renewUntilClosed);
     }
 
-    /** The error of the latest renewal, or null if it succeeded. */
-    @Nullable
-    IdUnavailableException failure() {
-        return failure;
+    /** The generator's present number. A lost one stays here until it has a successor. */
+    WorkerNumber number() {
+        return number;
     }
 
     private void renewUntilClosed() {
-        try {
-            do {
-                long pause = window.toNanos() / (failure == null ? RENEWALS_PER_WINDOW : RETRIES_PER_WINDOW);
-                if (closed.await(pause, TimeUnit.NANOSECONDS)) {
-                    return;
-                }
-            } while (renewIgnoringErrors());
-        } catch (InterruptedException e) { // only tests interrupt this thread
-            log.warn(
-                    "Ids '{}': the thread that renews worker number {} was interrupted and has ended. This generator"
-                            + " issues ids only until its reserved time is over. Open a new generator",
-                    tag,
-                    lease.worker());
-        }
-    }
-
-    private boolean renewIgnoringErrors() {
-        try {
-            return renew();
-        } catch (Error e) { // without free memory, even logging the failure can fail
-            return true;
-        }
-    }
-
-    /** Renews the lease once. Returns false if another generator has taken the worker number. */
-    boolean renew() {
-        try {
-            long before = ticker.getAsLong();
-            WorkerWindow renewed = lease.renew();
-            failure = null;
-            onRenewed.accept(renewed, before);
-            observer.on(new CoordEvent.WorkerLeaseRenewed(tag, lease.worker(), renewed.until()));
-            return true;
-        } catch (WorkerLeaseLostException e) {
-            if (closed.getCount() > 0) {
-                failure = e;
-                onLost.run();
-                log.warn("{}", e.getMessage());
-                observer.on(new CoordEvent.WorkerLeaseLost(tag, lease.worker(), e.reason()));
-            }
-            return false;
-        } catch (IdUnavailableException e) {
-            failed(e);
-            return true;
-        } catch (RuntimeException | Error e) { // for example a closed client or no free memory; it may recover
-            failed(new IdUnavailableException(tag, "its worker store failed: " + e, e));
-            return true;
-        }
-    }
-
-    private void failed(IdUnavailableException e) {
-        failure = e;
-        log.warn("Worker number {} could not be renewed and is tried again: {}", lease.worker(), e.getMessage());
-        observer.on(new CoordEvent.WorkerLeaseRenewalFailed(tag, lease.worker(), String.valueOf(e.getMessage())));
-    }
-
-    /**
-     * Stops the renewals and releases the worker number.
-     *
-     * @param lastUsed the latest time in any issued id
-     */
-    void close(Instant lastUsed) {
-        closed.countDown();
-        if (!(failure instanceof WorkerLeaseLostException)) {
+        while (!isClosed() && !(number.isLost() && number.isFixed())) {
+            boolean isWell = !number.isLost() && number.renewalFailure() == null;
+            long pause = options.window().toNanos() / (isWell ? RENEWALS_PER_WINDOW : RETRIES_PER_WINDOW);
             try {
-                lease.release(lastUsed);
-                observer.on(new CoordEvent.WorkerLeaseReleased(tag, lease.worker(), lastUsed));
-            } catch (RuntimeException e) { // for example a closed client
-                log.warn(
-                        "Ids '{}': worker number {} could not be released. It becomes free when its lease expires",
-                        tag,
-                        lease.worker(),
-                        e);
+                if (!closed.await(pause, TimeUnit.NANOSECONDS)) {
+                    renew();
+                }
+            } catch (InterruptedException | Error e) {
+                // Ids would stop for good without this thread. An observer or a driver can leave it interrupted, and
+                // without free memory even logging a failure can fail.
             }
+        }
+    }
+
+    /** Renews the lease once, or tries once to replace a lost one. */
+    void renew() {
+        WorkerNumber present = number;
+        try {
+            if (!present.isLost()) {
+                extend(present);
+            } else if (!present.isFixed()) {
+                replace(present);
+            }
+        } catch (IdUnavailableException e) {
+            failed(present, e);
+        } catch (RuntimeException | Error e) { // for example a closed client or no free memory; it may recover
+            failed(present, new IdUnavailableException(tag, "its worker store failed: " + e, e));
+        }
+    }
+
+    private void extend(WorkerNumber present) {
+        try {
+            WorkerWindow renewed = present.renew();
+            observer.on(new CoordEvent.WorkerLeaseRenewed(tag, present.worker(), renewed.until()));
+        } catch (WorkerLeaseLostException e) {
+            if (!isClosed()) {
+                present.lose(e.reason());
+                log.warn("{}", e.getMessage());
+                observer.on(new CoordEvent.WorkerLeaseLost(tag, present.worker(), e.reason()));
+            }
+        }
+    }
+
+    private void replace(WorkerNumber lost) {
+        WorkerLease lease = source.acquire(tag, options.layout().workers(), options.window());
+        if (lease.equals(lost.lease())) {
+            throw new IdUnavailableException(
+                    tag, "its WorkerLeaseSource has returned the lost lease again. Let it return a new lease", null);
+        }
+        if (switchUnlessClosed(lost.successor(lease))) {
+            log.info(
+                    "Ids '{}': worker number {} replaces the lost number {}. It can be used from {}",
+                    tag,
+                    lease.worker(),
+                    lost.worker(),
+                    lease.window().from());
+            reportAcquired(lease);
+        } else {
+            lease.release(Instant.EPOCH);
+        }
+    }
+
+    private synchronized boolean switchUnlessClosed(WorkerNumber successor) {
+        if (isClosed()) {
+            return false;
+        }
+        number = successor;
+        return true;
+    }
+
+    void reportAcquired(WorkerLease lease) {
+        observer.on(new CoordEvent.WorkerLeaseAcquired(
+                tag,
+                lease.worker(),
+                source.guarantees().source(),
+                lease.window().from()));
+    }
+
+    private void failed(WorkerNumber present, IdUnavailableException e) {
+        present.renewalFailed(e);
+        log.warn(
+                "Worker number {} could not be {} and is tried again: {}",
+                present.worker(),
+                present.isLost() ? "replaced" : "renewed",
+                e.getMessage());
+        observer.on(new CoordEvent.WorkerLeaseRenewalFailed(tag, present.worker(), String.valueOf(e.getMessage())));
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    /** Stops the renewals, and returns the number that the generator ends with. */
+    private synchronized WorkerNumber stop() {
+        closed.countDown();
+        return number;
+    }
+
+    /** Ends the generator's ids, and releases its worker number. */
+    void close() {
+        WorkerNumber last = stop();
+        Instant lastUsed = last.close();
+        if (last.isLost()) {
+            return;
+        }
+        try {
+            last.lease().release(lastUsed);
+            observer.on(new CoordEvent.WorkerLeaseReleased(tag, last.worker(), lastUsed));
+        } catch (RuntimeException e) { // for example a closed client
+            log.warn(
+                    "Ids '{}': worker number {} could not be released. It becomes free when its lease expires",
+                    tag,
+                    last.worker(),
+                    e);
         }
     }
 }

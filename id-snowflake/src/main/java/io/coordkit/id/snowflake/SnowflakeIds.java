@@ -10,13 +10,11 @@ import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.id.internal.IdView;
-import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Issues ids that consist of a time, a worker number and a sequence number, so that ids sort by time. Generators that
@@ -29,9 +27,11 @@ import org.jspecify.annotations.Nullable;
  * or paused. The reason is that the store records a time window for a worker number before the owner uses these times
  * in ids. The next owner of the number starts after that window.
  *
- * <p>If another generator has taken the worker number, for example after a long pause of this process, every call
- * throws {@link WorkerLeaseLostException}. If the store is down, the generator issues ids until its window ends. After
- * that, calls throw {@link IdUnavailableException} until the store is available again.
+ * <p>If the store is down, the generator issues ids until its window ends. After that, calls throw
+ * {@link IdUnavailableException} until the store is available again. Another generator may take the worker number after
+ * such an outage, or during a long pause of this process. This generator then leases another number, and its ids
+ * continue to ascend. Until it can use that number, calls throw {@link WorkerLeaseLostException}. This usually takes
+ * about one window.
  *
  * <p><b>Not promised:</b> a fixed worker number and the ordinal of a StatefulSet's pod are not protected by a store.
  * Ids repeat if two processes use such a number at the same time. They also repeat if a process starts while its wall
@@ -69,50 +69,23 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class SnowflakeIds implements IdGenerator, IdView.Source {
-    /** Null if the generator is closed. */
-    private volatile @Nullable IdPositions positions;
-
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private final String tag;
-    private final int worker;
     private final WorkerLeaseSource source;
     private final SnowflakeOptions options;
     private final SnowflakeLayout layout;
     private final LeaseRenewer renewer;
-    private final DelayedClaims delayedClaims;
     private final Runnable onClose;
-    /**
-     * Generators with the same fixed worker number share the last used time and sequence number. This reference keeps
-     * them in memory while the generator is in use, see {@link FixedWorkerPositions}. Null for a leased number.
-     */
-    private final FixedWorkerPositions.@Nullable Handle shared;
 
     private SnowflakeIds(
-            String tag,
-            WorkerLeaseSource source,
-            WorkerLease lease,
-            SnowflakeOptions options,
-            CoordObserver observer,
-            LongSupplier ticker,
-            ClockWait clockWait,
-            Runnable onClose) {
+            String tag, WorkerLeaseSource source, SnowflakeOptions options, LeaseRenewer renewer, Runnable onClose) {
         this.tag = tag;
         this.source = source;
-        this.worker = lease.worker();
         this.options = options;
         this.layout = options.layout();
+        this.renewer = renewer;
         this.onClose = onClose;
-        this.shared = lease.clock()
-                .map(clock -> FixedWorkerPositions.OF_THIS_PROCESS.positionsOf(
-                        tag, worker, clock, lease.window(), options, ticker))
-                .orElse(null);
-        IdPositions own = shared == null
-                ? new IdPositions(IssueWindow.of(lease.window(), options, ticker.getAsLong()), options, ticker)
-                : shared.positions();
-        this.positions = own;
-        this.renewer = new LeaseRenewer(tag, lease, options.window(), observer, ticker, own::renewed, own::end);
-        this.delayedClaims = new DelayedClaims(tag, worker, options, own, renewer, ticker, clockWait);
     }
 
     /**
@@ -190,12 +163,10 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
                         + source.guarantees().source() + "', because only a worker store reserves times; was "
                         + options.borrow());
             }
-            observer.on(new CoordEvent.WorkerLeaseAcquired(
-                    tag,
-                    lease.worker(),
-                    source.guarantees().source(),
-                    lease.window().from()));
-            return new SnowflakeIds(tag, source, lease, options, observer, ticker, clockWait, onClose);
+            WorkerNumber first = new WorkerNumber(tag, lease, options, ticker, clockWait);
+            LeaseRenewer renewer = new LeaseRenewer(tag, source, options, observer, first);
+            renewer.reportAcquired(lease);
+            return new SnowflakeIds(tag, source, options, renewer, onClose);
         } catch (RuntimeException e) {
             lease.release(Instant.EPOCH);
             throw e;
@@ -205,16 +176,17 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     @Override
     public void awaitReady() {
         try {
-            delayedClaims.awaitFirst();
+            renewer.number().awaitFirst();
         } catch (IdUnavailableException e) {
             close();
             throw e;
         }
     }
 
-    /** Renews the lease of the worker number once. Returns false if another generator has taken the number. */
+    /** Renews the lease once, or replaces a lost one. Returns whether the generator has a worker number now. */
     boolean renew() {
-        return renewer.renew();
+        renewer.renew();
+        return !renewer.number().isLost();
     }
 
     @Override
@@ -222,9 +194,12 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
         return tag;
     }
 
-    /** The worker number of this generator. If the layout has a datacenter, its number is included as the high bits. */
+    /**
+     * The worker number of this generator. If the layout has a datacenter, its number is included as the high bits. A
+     * leased number changes after it was lost. {@link #inspect} tells the number in a given id.
+     */
     public int worker() {
-        return worker;
+        return renewer.number().worker();
     }
 
     /** The options of this generator. */
@@ -250,12 +225,12 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     /** For Coordkit's console. Not for applications: this method may change in any release. */
     @Override
     public IdView view() {
-        return new SnowflakeView(tag, options, OptionalInt.of(worker), () -> source, () -> {});
+        return new SnowflakeView(tag, options, OptionalInt.of(worker()), () -> source, () -> {});
     }
 
     @Override
     public long next() {
-        return layout.id(claim(1, 0), worker);
+        return nextAbove(0);
     }
 
     /**
@@ -268,15 +243,22 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
      */
     public long after(long id) {
         options.inspect(id);
-        return layout.id(claim(1, layout.endOf(layout.unitsOfId(id))), worker);
+        return nextAbove(layout.endOf(layout.unitsOfId(id)));
+    }
+
+    private long nextAbove(long position) {
+        WorkerNumber number = renewer.number();
+        return layout.id(number.claim(1, position), number.worker());
     }
 
     @Override
     public void fill(long[] ids) {
+        WorkerNumber number = renewer.number();
+        int worker = number.worker();
         int filled = 0;
         while (filled < ids.length) {
             int wanted = ids.length - filled;
-            long first = claim(wanted, 0);
+            long first = number.claim(wanted, 0);
             long last = layout.lastOf(first, wanted);
             for (long position = first; position <= last; position++) {
                 ids[filled++] = layout.id(position, worker);
@@ -286,34 +268,9 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
 
     @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
+        if (closed.compareAndSet(false, true)) {
+            renewer.close();
+            onClose.run();
         }
-        IdPositions own = positions();
-        positions = null;
-        delayedClaims.close();
-        long last = shared == null ? own.end() : own.last();
-        renewer.close(
-                last == IdPositions.NONE
-                        ? options.epoch()
-                        : options.timeOf(layout.units(last) + 1).minusMillis(1));
-        onClose.run();
-    }
-
-    private IdPositions positions() {
-        IdPositions own = positions;
-        if (own == null) {
-            throw delayedClaims.endOfIds();
-        }
-        return own;
-    }
-
-    /**
-     * Claims up to {@code wanted} consecutive positions in one time unit, all greater than {@code above}. A position is
-     * an id without the worker number. Returns the first claimed one.
-     */
-    private long claim(int wanted, long above) {
-        long first = positions().claim(wanted, above);
-        return first == IdPositions.NONE ? delayedClaims.claim(wanted, above) : first;
     }
 }

@@ -141,7 +141,6 @@ final class ChaosRun {
                 }
             } catch (WorkerLeaseLostException e) {
                 tally = tally.plus(new ChaosTally(0, 0, 1, 0, 0));
-                ids = null;
             } catch (IdUnavailableException e) {
                 tally = tally.plus(new ChaosTally(0, 1, 0, 0, 0));
             }
@@ -160,7 +159,7 @@ final class ChaosRun {
                 if (!seen.add(id)) {
                     throw new AssertionError(running.inspect(id) + " was issued twice");
                 }
-                Instant reserved = store.highest.getOrDefault(running.worker(), Instant.MIN);
+                Instant reserved = store.highest.getOrDefault(LAYOUT.workerOfId(id), Instant.MIN);
                 if (running.inspect(id).time().isAfter(reserved)) {
                     throw new AssertionError(
                             running.inspect(id) + " is after every reserved time; the last is " + reserved);
@@ -204,10 +203,10 @@ final class ChaosRun {
         void renew() {
             SnowflakeIds running = ids;
             if (running != null) {
-                boolean kept = running.renew();
-                // A generator that lost its number notices at its next id. Sometimes it is restarted without asking for
-                // one.
-                ids = kept || random.nextBoolean() ? running : null;
+                // The second call replaces a lost number. Otherwise a later step does.
+                if (!running.renew() && random.nextBoolean()) {
+                    running.renew();
+                }
             }
         }
 

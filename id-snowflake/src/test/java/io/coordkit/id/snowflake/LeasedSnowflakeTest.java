@@ -185,7 +185,7 @@ class LeasedSnowflakeTest {
     }
 
     @Test
-    void generatorWhoseNumberWasTaken_stopsWithATypedException() {
+    void generatorWhoseNumberWasTaken_throwsATypedException() {
         SnowflakeOptions one = OPTIONS.withLayout(new SnowflakeLayout(Duration.ofMillis(1), 41, 0, 1, 12));
         SnowflakeIds first = started(one);
         SnowflakeIds second = generator(one);

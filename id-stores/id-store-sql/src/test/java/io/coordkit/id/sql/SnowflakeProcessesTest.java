@@ -64,7 +64,7 @@ class SnowflakeProcessesTest {
     }
 
     @Test
-    void generatorPausedPastItsLease_repeatsNoId_andGetsAnException() throws Exception {
+    void generatorPausedPastItsLease_repeatsNoId_andContinuesWithAnotherNumber() throws Exception {
         String url = server.createDatabase("zombie");
         SqlWorkerLeases.connect(url, new Properties()).close();
         WorkerTable table = table(url);
@@ -81,26 +81,23 @@ class SnowflakeProcessesTest {
             SnowflakeOptions options =
                     SnowflakeOptions.DEFAULTS.withWindow(WINDOW).withPatience(Duration.ofMinutes(1));
             try (SnowflakeIds taker = SnowflakeIds.leased("zombie", source, options, CoordObserver.NONE)) {
+                assertThat(taker.worker()).isEqualTo(given.worker());
                 issue(taker, audit, 10_000);
-                long resumed = System.nanoTime();
+                long written = size(output);
                 child.resume();
                 issue(taker, audit, 10_000);
-                assertThat(child.waitFor(MAX_WAIT)).as("status of the child").hasValue(SnowflakeWriter.LOST);
-                System.out.printf(
-                        "The resumed generator noticed its lost lease after %d ms; the window is %d ms%n",
-                        (System.nanoTime() - resumed) / 1_000_000, WINDOW.toMillis());
+                await(() -> size(output) > written + SOME_BYTES, "further ids of the child");
+                child.kill9();
                 issue(taker, audit, 10_000);
             }
             IdAudit zombie = new IdAudit();
             readAll(zombie, List.of(output));
-            assertThat(zombie.workers()).containsOnlyKeys(given.worker());
-            assertThat(zombie.workers().values())
-                    .as("no id of the paused generator is after its reserved time")
-                    .allSatisfy(worker -> assertThat(worker.latest())
-                            .isBeforeOrEqualTo(given.record().reservedUntil()));
+            assertThat(zombie.workers()).hasSizeGreaterThan(1);
+            assertThat(zombie.workers().get(given.worker()).latest())
+                    .as("no id with the lost number is after its reserved time")
+                    .isBeforeOrEqualTo(given.record().reservedUntil());
         }
         readAll(audit, List.of(output));
-        assertThat(audit.workers()).as("both generators used the same number").hasSize(1);
         audit.assertWithin(table, "zombie");
     }
 

@@ -1,7 +1,6 @@
 package io.coordkit.id.sql;
 
 import io.coordkit.id.IdUnavailableException;
-import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.id.snowflake.SnowflakeOptions;
@@ -18,10 +17,9 @@ import java.util.stream.IntStream;
 
 /**
  * A separate process that writes the ids it gets, eight bytes each. Arguments: URL, tag, window in ms, number of ids (0
- * for no limit), number of threads, ids per call. Exits with status {@link #LOST} if its worker number was lost.
+ * for no limit), number of threads, ids per call.
  */
 final class SnowflakeWriter {
-    static final int LOST = 42;
     private static final long PAUSE_NANOS = 200_000;
 
     private SnowflakeWriter() {}
@@ -52,12 +50,8 @@ final class SnowflakeWriter {
         long[] batch = new long[most];
         ByteBuffer bytes = ByteBuffer.allocate(most * Long.BYTES);
         while (left.getAndAdd(-most) > 0) {
-            long asked = System.nanoTime();
             try {
                 ids.fill(batch);
-            } catch (WorkerLeaseLostException e) {
-                System.err.printf("Lost the lease; noticed by a call of %d us%n", (System.nanoTime() - asked) / 1_000);
-                Runtime.getRuntime().halt(LOST);
             } catch (IdUnavailableException e) {
                 // The ids in the array are used up but not written. The others follow when the store is back.
                 left.addAndGet(most);
