@@ -103,8 +103,8 @@ public final class BudgetPlace implements AutoCloseable {
         }
     }
 
-    /** Whether this thread's call must prefer the spare connection, because the rest is the application's. */
-    public static boolean needsSpareConnection() {
+    /** Whether this thread's call runs although the budget is full. */
+    public static boolean isCurrentBeyondLimit() {
         BudgetPlace place = CURRENT.get();
         return place != null && place.isBeyondLimit;
     }

@@ -112,15 +112,21 @@ public interface ApplicationFramework {
     default void markRollbackOnly(DataSource source, Connection connection) {}
 
     /**
-     * A transaction with the application's code, as a framework drives it. The framework first chooses the connection.
-     * Then it calls {@link #work}, {@link #beforeCommit}, {@link #allowEnd} and {@link #ended}, in this order.
+     * A transaction with the application's code, as a framework drives it. The framework first says whether it can
+     * use a lent connection. Then it calls {@link #work}, {@link #beforeCommit}, {@link #allowEnd} and {@link #ended}.
      */
     interface Transaction {
         /** Begins the transaction on a connection of Coordkit, which then sees and limits all statements. */
         void onLentConnection(Use use) throws SQLException;
 
-        /** Lets the framework begin the transaction on a connection of its own, and pass that to {@link #adopt}. */
-        void onFrameworkConnection(Statements.Call<?> transaction) throws SQLException;
+        /**
+         * Lets the framework begin the transaction on a connection of its own, and pass that to {@link #adopt}.
+         *
+         * @param withoutManager Coordkit may try this first, for example on an exhausted pool. It either commits
+         *     {@link #onLentConnection}, or returns false because the code needs its manager
+         */
+        void onFrameworkConnection(Statements.Call<?> transaction, Statements.Call<Boolean> withoutManager)
+                throws SQLException;
 
         /** Returns the wrapper through which the framework should send as many statements as it can. */
         Connection adopt(Connection ofFramework) throws SQLException;
@@ -142,9 +148,6 @@ public interface ApplicationFramework {
 
         /** Does all the rest on a lent connection, without a transaction of the framework. */
         void runAndCommit() throws SQLException;
-
-        /** Whether only {@link #onLentConnection} would get a free connection now, as on an exhausted pool. */
-        boolean needsSpareConnection() throws SQLException;
 
         /** Whether Coordkit has opened the transaction's pool from a URL. */
         boolean isByUrl();
@@ -169,6 +172,11 @@ public interface ApplicationFramework {
         /** The connection of the suspended transaction on the data source. */
         default Optional<Connection> connection() {
             return Optional.empty();
+        }
+
+        /** Whether there is such a connection. Unlike {@link #connection}, this never borrows one. */
+        default boolean holdsConnection() {
+            return connection().isPresent();
         }
 
         /** Makes the sessions without a transaction return their connections to the pool. */

@@ -43,10 +43,12 @@ final class JtaFramework implements ApplicationFramework {
     public void run(DataSource source, Transaction transaction) throws SQLException {
         Runnable resume = pause();
         try {
-            transaction.onFrameworkConnection(() -> {
-                new JtaAttempt(manager, transaction).run(pool, lent);
-                return true;
-            });
+            transaction.onFrameworkConnection(
+                    () -> {
+                        new JtaAttempt(manager, transaction).run(pool, lent);
+                        return true;
+                    },
+                    () -> false);
         } finally {
             resume.run();
         }

@@ -8,7 +8,6 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
-import io.coordkit.jdbc.internal.EmbeddedFiles;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
@@ -127,7 +126,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             return new SqlTxnLog(
                     new SqlLogAccess(
-                            new LogDatabase(client, !EmbeddedFiles.mayBeOpenHere(url) && !client.hasUnseenJta()),
+                            new LogDatabase(client, client.acceptsCallers(url)),
                             log,
                             hasFacts,
                             new LogTable(dialect, log, hasFacts, dialect.currentRole(session)),

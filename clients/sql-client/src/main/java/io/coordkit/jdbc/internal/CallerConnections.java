@@ -1,39 +1,26 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.choice.Choice;
+import io.coordkit.jdbc.internal.choice.ConnectionRule;
+import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.choice.Facts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Borrows the connections for one call on the application's thread. A wrapper around the pool may prepare them for that
- * thread's tenant, so the thread asks the data source itself. There are two exceptions. Neither applies to an
- * application with a hook, which has said that its threads have tenants or users.
- *
- * <p><b>The pool is exhausted.</b> Callers may hold all its connections, so waiting could be a deadlock. But the wrapper
- * has not prepared the spare connection for this caller. The call uses it only if the database shows no sign that this
- * matters. Otherwise the spare connection goes to the pool, where the wrapper can prepare it.
- *
- * <p><b>The connection may be that of the caller's transaction,</b> which no framework has suspended. Another thread then
- * borrows a connection, which must lead to the same tables. If it does not, the call needs a proof that the data
- * source shares no connection.
- *
- * <p>Not thread-safe.
+ * The ways in which own writes can borrow a connection on their caller's thread, within that caller's deadline.
+ * {@link ConnectionRule} says which one is tried. Not thread-safe.
  */
 public final class CallerConnections {
     /** A pool that gives no connection for this long may be blocked, and not only busy. */
     private static final Duration STALL = Duration.ofMillis(500);
 
-    private static final String FAILED_TRANSACTION = "25P02";
     private static final Logger log = LoggerFactory.getLogger(CallerConnections.class);
 
     private final SqlExecutor executor;
@@ -42,7 +29,9 @@ public final class CallerConnections {
     private final ApplicationFramework.Suspension caller;
     private final boolean hasHook;
     private final CallerDeadline deadline;
-    private @Nullable Boolean wrapperHasTransaction;
+
+    /** Of the prepared connection that {@link #openUnlessInTransaction} has rejected. */
+    private Optional<ConnectionTarget> rejected = Optional.empty();
 
     /** The call has not begun, because its writes would go to the wrong tables. */
     public static final class WrongTables extends IllegalStateException {
@@ -51,16 +40,6 @@ public final class CallerConnections {
         public WrongTables(String reason) {
             super("Own writes are refused, because " + reason + ". If they need nothing of the caller's thread, set"
                     + " own-writes-as-caller to false");
-        }
-    }
-
-    /** Where the unqualified names of a connection lead, and with whose rights. */
-    private record Target(String url, List<String> schemas, String user) {
-        static Target of(Statements sql) throws SQLException {
-            return new Target(
-                    String.valueOf(sql.connection().getMetaData().getURL()),
-                    sql.dialect().searchPath(sql),
-                    sql.one(row -> row.getString(1), "SELECT CURRENT_USER"));
         }
     }
 
@@ -91,51 +70,32 @@ public final class CallerConnections {
 
     /** Whether the call may wait in the pool until other callers have ended, although there is a spare connection. */
     public boolean mayWaitForCallers() {
-        return !connections.isBarePool() && connections.knownPool().isPresent();
+        Facts atWorst = executor.facts().and(facts()).and(Fact.SIGNS_OF_TENANTS);
+        return connections.knownPool().isPresent() && ConnectionRule.choose(atWorst) == Choice.PREPARED;
     }
 
-    /** As {@link SqlExecutor#once(SqlExecutor.Work)}. */
-    public <T> T once(SqlExecutor.Work<T> work) throws SQLException {
-        return executor.once(connections.isBarePool() ? executor::open : this::openBehindWrapper, work);
+    public Facts facts() {
+        return Facts.NONE
+                .and(Fact.OWN_WRITES)
+                .and(Fact.HOOK, hasHook)
+                .and(Fact.CALLER_HOLDS_CONNECTION, caller.holdsConnection());
     }
 
-    /**
-     * Whether the framework should not borrow a connection itself. Either the pool is exhausted, and the spare
-     * connection can replace one that is prepared for the caller. Or it would get that of the wrapper's transaction.
-     */
-    public boolean needsSpareConnection() throws SQLException {
-        relievePool();
-        return (!hasHook && isOnlySpareLeft() && executor.once(spareFits())) || isInTransactionOfWrapper();
-    }
-
-    /** Call this before the framework borrows a connection itself. */
-    public void requireNoTransactionOfWrapper() throws SQLException {
-        if (isInTransactionOfWrapper()) {
-            throw new WrongTables("the data source has an open transaction of its own, whose rollback would erase them."
-                    + " Call run outside of that transaction");
-        }
-    }
-
-    /** Asks on a connection of its own, because the check would end a transaction that the framework has begun. */
-    private boolean isInTransactionOfWrapper() throws SQLException {
-        if (connections.isBarePool() || !caller.isComplete()) {
-            return false;
-        }
-        if (wrapperHasTransaction == null) {
-            ConnectionLoan probe = connections.fromSource();
-            try {
-                wrapperHasTransaction = !isFree(probe);
-            } finally {
-                probe.close();
-            }
-        }
-        return wrapperHasTransaction;
-    }
-
-    private void relievePool() {
+    void relievePool() {
         if (executor.isPoolExhausted()) {
             caller.returnIdleConnections();
         }
+    }
+
+    ConnectionLoan borrow() throws SQLException {
+        caller.returnIdleConnections();
+        return connections.fromSource();
+    }
+
+    Optional<ConnectionLoan> borrowUnlessStalled() throws SQLException {
+        long began = System.nanoTime();
+        return deadline.borrowUnless(
+                () -> System.nanoTime() - began > STALL.toNanos() && mayBeBlocked(), connections::fromSource);
     }
 
     /** A pool that does not even count the spare connection cannot tell its load. */
@@ -143,94 +103,53 @@ public final class CallerConnections {
         return executor.isIndependent() && (executor.isPoolExhausted() || executor.connectionsInUse() == 0);
     }
 
-    private boolean isOnlySpareLeft() {
-        return executor.isPoolExhausted() && executor.isIndependent();
+    boolean spareFits() throws SQLException {
+        return executor.once(TenantSigns.areAbsent(connections, caller.connection()));
     }
 
-    private SqlSession openBehindWrapper() throws SQLException {
-        if (hasHook) {
-            caller.returnIdleConnections();
-            return apartFromCaller(connections.fromSource());
-        }
-
-        if (!isOnlySpareLeft() || caller.connection().isEmpty()) {
-            long began = System.nanoTime();
-            Optional<ConnectionLoan> prepared = deadline.borrowUnless(
-                    () -> System.nanoTime() - began > STALL.toNanos() && mayBeBlocked(), connections::fromSource);
-            if (prepared.isPresent()) {
-                return apartFromCaller(prepared.get());
-            }
-            caller.returnIdleConnections();
-        }
-        Optional<SqlSession> spare = openUnpreparedIf(spareFits());
-        return spare.isPresent() ? spare.get() : apartFromCaller(connections.fromSource());
+    Optional<SqlSession> openSpareUnlessTenants() throws SQLException {
+        caller.returnIdleConnections();
+        return openUnpreparedIf(TenantSigns.areAbsent(connections, caller.connection()));
     }
 
-    /** A connection that the caller holds shows what the wrapper would do. Without one, only the database can tell. */
-    private SqlExecutor.Work<Boolean> spareFits() throws SQLException {
-        if (caller.connection().isEmpty()) {
-            return spare -> isRoutedToSamePool()
-                    && !spare.dialect().hasOtherSchemas(spare)
-                    && spare.dialect().sessionReads(spare).isEmpty();
-        }
-
-        Statements held = Statements.on(caller.connection().orElseThrow());
-        Target wanted = Target.of(held);
-        return spare -> {
-            if (!wanted.equals(Target.of(spare))) {
-                return false;
-            }
-            List<String> reads = spare.dialect().sessionReads(spare);
-            return reads.isEmpty() || values(held, reads).equals(values(spare, reads));
-        };
-    }
-
-    /** On PostgreSQL, a variable without a value is null at first, and empty after its first use. */
-    private static List<String> values(Statements sql, List<String> expressions) throws SQLException {
-        return sql.one(
-                row -> {
-                    List<String> values = new ArrayList<>();
-                    for (int column = 1; column <= expressions.size(); column++) {
-                        values.add(Objects.requireNonNullElse(row.getString(column), ""));
-                    }
-                    return values;
-                },
-                "SELECT " + String.join(", ", expressions));
-    }
-
-    /** A router unwraps to the pool of this thread's tenant. */
-    private boolean isRoutedToSamePool() {
-        return connections
-                .knownPool()
-                .flatMap(own -> KnownPool.of(connections.source(), own.size())
-                        .filter(pool -> pool.identity() == own.identity()))
-                .isPresent();
-    }
-
-    private SqlSession apartFromCaller(ConnectionLoan prepared) throws SQLException {
-        boolean isFree;
-        Optional<Target> wanted;
+    /** Gives the connection back unless it is used. */
+    Optional<SqlSession> openUnlessInTransaction(ConnectionLoan prepared) throws SQLException {
+        boolean isFree = false;
         try {
             isFree = isFree(prepared);
-            wanted = isFree || hasHook ? Optional.empty() : targetOf(prepared);
-        } catch (SQLException | RuntimeException e) {
-            prepared.close();
-            throw e;
+            rejected = isFree ? Optional.empty() : ConnectionTarget.find(prepared.connection());
+        } finally {
+            if (!isFree) {
+                prepared.close();
+            }
         }
-        if (isFree) {
-            return connections.prepare(prepared, limits);
-        }
-        prepared.close();
-        Optional<SqlSession> apart = wanted.isEmpty()
+        return isFree ? Optional.of(connections.prepare(prepared, limits)) : Optional.empty();
+    }
+
+    Optional<SqlSession> openIfSameTables() throws SQLException {
+        return rejected.isEmpty()
                 ? Optional.empty()
-                : openUnpreparedIf(other -> wanted.get().equals(Target.of(other)));
-        if (apart.isEmpty() && !hasHook) {
-            apart = openUnlessShared();
-        }
-        return apart.orElseThrow(() -> new WrongTables(
+                : openUnpreparedIf(other -> rejected.orElseThrow().equals(ConnectionTarget.of(other)));
+    }
+
+    WrongTables refusal() {
+        return new WrongTables(
                 "the data source may prepare its connections for the caller, and this one may belong to an open"
                         + " transaction. Call run outside of a transaction"
-                        + (caller.isComplete() ? "" : ", with a pool in auto-commit mode")));
+                        + (caller.isComplete() ? "" : ", with a pool in auto-commit mode"));
+    }
+
+    /** Asks on a connection of its own, because the check would end a transaction that the framework has begun. */
+    boolean isInTransactionOfWrapper() throws SQLException {
+        if (!caller.isComplete()) {
+            return false;
+        }
+        ConnectionLoan probe = connections.fromSource();
+        try {
+            return !isFree(probe);
+        } finally {
+            probe.close();
+        }
     }
 
     /** Whether the connection certainly belongs to no transaction of the caller. */
@@ -248,23 +167,8 @@ public final class CallerConnections {
         return isFree;
     }
 
-    /** Empty if the connection's last user has left a failed transaction. */
-    private static Optional<Target> targetOf(ConnectionLoan loan) throws SQLException {
-        try {
-            return Optional.of(Target.of(Statements.on(loan.connection())));
-        } catch (SQLException e) {
-            if (FAILED_TRANSACTION.equals(e.getSQLState())) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    /**
-     * A data source that shares the connection of a transaction returns it a second time, and at once. This is the last
-     * resort, because it is slow on a busy pool.
-     */
-    private Optional<SqlSession> openUnlessShared() throws SQLException {
+    /** A data source that shares the connection of a transaction returns it a second time, and at once. */
+    Optional<SqlSession> openUnlessShared() throws SQLException {
         ConnectionLoan first = connections.fromSource();
         boolean isOwn = false;
         try {

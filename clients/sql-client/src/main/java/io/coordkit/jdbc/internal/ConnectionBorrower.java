@@ -8,6 +8,10 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.choice.Choice;
+import io.coordkit.jdbc.internal.choice.ConnectionRule;
+import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,9 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Borrows the connections of one client, and gives them back. An application's data source is only called on the
- * client's own threads. On a caller's thread, it could return the connection of the caller's transaction, or of the
- * caller's tenant. The exceptions are {@link #openAsCaller} and {@link CallerConnections}. Thread-safe.
+ * Borrows the connections of one client, and gives them back. {@link ConnectionRule} says on which thread. On a caller's
+ * thread, a data source could return the connection of the caller's transaction, or of its tenant. Thread-safe.
  */
 final class ConnectionBorrower {
     private static final int BORROWERS = 32;
@@ -124,13 +127,21 @@ final class ConnectionBorrower {
         return account.map(known -> known.pool);
     }
 
-    /** Whether the data source could choose or prepare a connection by what a hook has set on this thread. */
-    boolean followsHook() {
-        return HookRunner.isInHook() && !isBarePool();
+    /** What is known about the data source, its load and this thread. */
+    Facts facts() {
+        Optional<KnownPool> pool = knownPool();
+        return Facts.NONE
+                .and(Fact.OWN_SOURCE, source instanceof OwnSource)
+                .and(Fact.WRAPPED, !isBarePool())
+                .and(Fact.UNSEEN_JTA, hasUnseenJta())
+                .and(Fact.POOL_EXHAUSTED, pool.filter(KnownPool::isExhausted).isPresent())
+                .and(Fact.POOL_HAS_IDLE, pool.filter(KnownPool::hasIdle).isPresent())
+                .and(Fact.OWN_THREAD, threads.ownsCurrentThread())
+                .and(Fact.HOOK, HookRunner.isInHook());
     }
 
     /** Whether the data source is a pool without a wrapper, so that its connections are the same for every thread. */
-    boolean isBarePool() {
+    private boolean isBarePool() {
         return source instanceof OwnSource
                 || knownPool().filter(pool -> pool.isExactly(source)).isPresent();
     }
@@ -146,31 +157,36 @@ final class ConnectionBorrower {
     /**
      * Borrows a connection, and prepares it.
      *
-     * @param spare used if the pool has no connection at once; null to wait only for the pool
-     * @param spareFirst whether a free spare connection is used without asking the pool
+     * @param spare null to wait only for the pool
      * @throws NoConnectionException if the data source gives none
      */
-    SqlSession open(@Nullable SpareConnection spare, boolean spareFirst, StatementTimeouts limits) throws SQLException {
-        return prepare(borrow(spare, spareFirst), limits);
+    SqlSession open(Choice choice, @Nullable SpareConnection spare, StatementTimeouts limits) throws SQLException {
+        ConnectionLoan borrowed = switch (choice) {
+            case POOL_DIRECTLY -> fromSource();
+            case POOL_BY_OTHER_THREAD -> byOtherThread(spare, false);
+            case SPARE_FIRST -> {
+                ConnectionLoan free = spare == null ? null : spare.take();
+                yield free == null ? byOtherThread(spare, true) : free;
+            }
+            case PREPARED_OR_JOINED -> {
+                noteHookedStep();
+                yield fromSource();
+            }
+            default -> throw new IllegalArgumentException("The choice " + choice + " needs a ConnectionSearch");
+        };
+        return prepare(borrowed, limits);
     }
 
-    /** Borrows a connection on this thread, so that the data source can choose or prepare it for the caller. */
-    SqlSession openAsCaller(StatementTimeouts limits) throws SQLException {
-        if (followsHook()) {
-            noteHookedStep();
-        }
-        return prepare(fromSource(), limits);
-    }
-
+    /** Tells the budget that steps cannot use the spare connection. */
     private void noteHookedStep() {
-        account.ifPresent(known -> known.hasHookedSteps = true);
+        if (HookRunner.isInHook()) {
+            account.ifPresent(known -> known.hasHookedSteps = true);
+        }
     }
 
     /** Limits the statements on a connection that a framework has borrowed. */
     AdoptedConnection adopt(Connection connection, StatementTimeouts limits) throws SQLException {
-        if (HookRunner.isInHook()) {
-            noteHookedStep();
-        }
+        noteHookedStep();
         StatementSetting freshReads = Objects.requireNonNull(traits).freshReads();
         return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), freshReads, limits, watchdog);
     }
@@ -222,19 +238,7 @@ final class ConnectionBorrower {
         return known;
     }
 
-    private ConnectionLoan borrow(@Nullable SpareConnection spare, boolean spareFirst) throws SQLException {
-        ConnectionLoan free = spare != null && spareFirst ? spare.take() : null;
-        if (free != null) {
-            return free;
-        }
-        // A thread that waits inside the pool cannot take the spare connection. But asking on another thread each time
-        // would cost a third of the throughput of locks.
-        boolean mayAskItself = spare == null
-                || (!spareFirst && knownPool().filter(KnownPool::hasIdle).isPresent());
-        if (source instanceof OwnSource
-                || (mayAskItself && threads.ownsCurrentThread() && !followsHook() && !hasUnseenJta())) {
-            return fromSource();
-        }
+    private ConnectionLoan byOtherThread(@Nullable SpareConnection spare, boolean spareFirst) throws SQLException {
         CompletableFuture<ConnectionLoan> first = new CompletableFuture<>();
         Runnable borrower = () -> borrowFor(first);
         borrowers.execute(borrower);

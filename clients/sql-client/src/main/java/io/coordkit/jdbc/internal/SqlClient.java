@@ -9,6 +9,10 @@ import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.jdbc.internal.choice.Choice;
+import io.coordkit.jdbc.internal.choice.ConnectionRule;
+import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -155,19 +159,16 @@ public final class SqlClient {
         return connections.framework();
     }
 
-    /** Whether the pool takes part in JTA, while Coordkit does not have the manager. Call this after {@link #start}. */
-    public boolean hasUnseenJta() {
-        return connections.hasUnseenJta();
+    /** Whether own writes in the database of this URL can stay on their caller's thread. Needs a first connection. */
+    public boolean acceptsCallers(String url) {
+        Facts facts =
+                connections.facts().and(Fact.OWN_WRITES).and(Fact.EMBEDDED_FILE, EmbeddedFiles.mayBeOpenHere(url));
+        return ConnectionRule.choose(facts) != Choice.THREAD_OF_COORDINATOR;
     }
 
     /** Whether Coordkit has opened the data source from a URL. */
     public boolean isByUrl() {
         return connections.source() instanceof OwnSource;
-    }
-
-    /** Whether the application's code must borrow on this thread, so that the data source sees what a hook has set. */
-    public boolean followsHook() {
-        return connections.followsHook();
     }
 
     /** Runs the application's code of this part inside its hook. */

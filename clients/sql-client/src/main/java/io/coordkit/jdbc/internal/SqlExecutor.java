@@ -8,9 +8,14 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.choice.Choice;
+import io.coordkit.jdbc.internal.choice.ConnectionRule;
+import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.choice.Facts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -129,13 +134,6 @@ public final class SqlExecutor {
         });
     }
 
-    /** As {@link #once(Work)}, on the connection that the data source gives to this thread. It never is the spare one. */
-    public <T> T onceAsCaller(Work<T> work) throws SQLException {
-        return once(
-                () -> connections.openAsCaller(limits),
-                connections.isBarePool() ? work : session -> WrapperTransaction.undoIfItFails(session, work));
-    }
-
     /** Returns the connections for one call that runs on this thread, and may wait for the database that long. */
     public CallerConnections forCaller(ApplicationFramework.Suspension caller, boolean hasHook, Duration limit) {
         return new CallerConnections(this, connections, limits, caller, hasHook, limit);
@@ -155,19 +153,39 @@ public final class SqlExecutor {
         }
     }
 
+    /** What is known about a call of this executor on this thread. */
+    Facts facts() {
+        SpareConnection spare = spare();
+        return connections
+                .facts()
+                .and(Fact.SPARE_RESERVED, spare != null)
+                .and(Fact.SPARE_CONNECTED, spare != null && spare.hasConnection())
+                .and(Fact.RENEWAL, use == Use.RENEWALS && Objects.equals(spare, ownSpare()))
+                .and(Fact.BEYOND_BUDGET, use == Use.USER_CODE && BudgetPlace.isCurrentBeyondLimit());
+    }
+
+    /** Borrows a connection that belongs to no caller. */
     SqlSession open() throws SQLException {
-        Reserved mine = reserved.get();
-        SpareConnection own = mine == null ? null : mine.spare();
-        // A part that opens while callers hold the pool has no spare connection yet.
-        boolean lacksSpare = use == Use.RENEWALS ? !isIndependent() : use == Use.STATEMENTS && own == null;
-        SpareConnection other = lacksSpare ? connections.spareOfOthers() : null;
-        // The pool may be exhausted a moment later, and a renewal must not wait for it then.
-        boolean spareFirst = (use == Use.RENEWALS && other == null)
-                || isPoolExhausted()
-                || (use == Use.USER_CODE && BudgetPlace.needsSpareConnection());
-        SqlSession session = connections.open(other == null ? own : other, spareFirst, limits);
+        return open(ConnectionRule.choose(facts()));
+    }
+
+    SqlSession open(Choice choice) throws SQLException {
+        SqlSession session = connections.open(choice, spare(), limits);
         keep(session);
         return session;
+    }
+
+    /** A part that opens while callers hold the pool has no spare connection yet, and uses that of another part. */
+    private @Nullable SpareConnection spare() {
+        SpareConnection own = ownSpare();
+        boolean lacksSpare = use == Use.RENEWALS ? !isIndependent() : use == Use.STATEMENTS && own == null;
+        SpareConnection other = lacksSpare ? connections.spareOfOthers() : null;
+        return other == null ? own : other;
+    }
+
+    private @Nullable SpareConnection ownSpare() {
+        Reserved mine = reserved.get();
+        return mine == null ? null : mine.spare();
     }
 
     /**
@@ -175,7 +193,7 @@ public final class SqlExecutor {
      * reports failures to {@link SqlSession#failed}, and closes the session.
      */
     public SqlSession hold() throws SQLException {
-        return inAutoCommit(connections.open(null, false, limits));
+        return inAutoCommit(connections.open(ConnectionRule.choose(connections.facts()), null, limits));
     }
 
     /** As {@link #hold}, but the connection may be the spare one. */

@@ -170,8 +170,8 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
     public void run(DataSource ofPart, Transaction transaction) throws SQLException {
         if (!has("manager")) {
             withoutManager(transaction);
-        } else if (!transaction.needsSpareConnection() || !withoutManager(transaction)) {
-            transaction.onFrameworkConnection(() -> withManager(transaction));
+        } else {
+            transaction.onFrameworkConnection(() -> withManager(transaction), () -> withoutManager(transaction));
         }
     }
 

@@ -149,7 +149,7 @@ public final class ManagedTransactions {
             } else if (sessions.isPresent() && !sessions.get().isOpenInView()) {
                 transaction.onLentConnection(
                         lent -> sessions.get().run(lent, () -> execute(ofPart, transaction, outer, true)));
-            } else if (!SpareAttempt.commits(this, ofPart, transaction)) {
+            } else {
                 onOwnConnection(ofPart, transaction, outer);
             }
         }
@@ -161,7 +161,9 @@ public final class ManagedTransactions {
             throws SQLException {
         boolean hasEntities = hasHibernate && keys().anyMatch(HibernateSessions::hasEntitiesInView);
         try {
-            transaction.onFrameworkConnection(() -> execute(ofPart, transaction, outer, false));
+            transaction.onFrameworkConnection(
+                    () -> execute(ofPart, transaction, outer, false),
+                    () -> SpareAttempt.commits(this, ofPart, transaction));
         } catch (SQLException | RuntimeException e) {
             if (hasEntities && SqlFailureKind.of(e) == SqlFailureKind.CONFLICT) {
                 throw new SQLTransactionRollbackException(

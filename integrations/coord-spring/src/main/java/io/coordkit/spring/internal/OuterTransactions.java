@@ -77,9 +77,18 @@ final class OuterTransactions implements AutoCloseable {
 
             @Override
             public Optional<Connection> connection() {
+                return holder().map(ConnectionHolder::getConnection);
+            }
+
+            @Override
+            public boolean holdsConnection() {
+                return holder().isPresent();
+            }
+
+            private Optional<ConnectionHolder> holder() {
                 DataSource key = manager.map(ManagedTransactions::source).orElse(DataSourceKeys.of(source));
                 return outer.resources.get(key) instanceof ConnectionHolder holder
-                        ? Optional.of(holder.getConnection())
+                        ? Optional.of(holder)
                         : Optional.empty();
             }
 

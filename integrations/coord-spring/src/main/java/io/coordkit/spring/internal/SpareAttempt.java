@@ -10,10 +10,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * Runs a transaction on Coordkit's spare connection, if its manager could only wait for an exhausted pool. The callers
- * that hold the pool may be waiting for this very transaction. Plain JDBC and {@code JdbcTemplate} need no manager. If
- * the code turns out to need it, the attempt is rolled back. The same helps if the manager would get the connection of a
- * wrapper's own transaction. Not thread-safe.
+ * Runs a transaction without its manager, which cannot use a connection of Coordkit, such as the spare one. Plain JDBC and
+ * {@code JdbcTemplate} need no manager. If the code turns out to need it, the attempt is rolled back. Not thread-safe.
  */
 final class SpareAttempt {
     private boolean needsManager;
@@ -25,8 +23,7 @@ final class SpareAttempt {
             throws SQLException {
         List<Object> sessionKeys =
                 manager.keys().filter(key -> !key.equals(manager.source())).toList();
-        if (!transaction.needsSpareConnection()
-                || sessionKeys.isEmpty()
+        if (sessionKeys.isEmpty()
                 || !TransactionSynchronizationManager.getResourceMap().isEmpty()) {
             return false;
         }

@@ -7,9 +7,11 @@ import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.AdoptedConnection;
 import io.coordkit.jdbc.internal.CallerConnections;
+import io.coordkit.jdbc.internal.ConnectionSearch;
 import io.coordkit.jdbc.internal.SameDatabase;
-import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
@@ -60,34 +62,32 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public void onLentConnection(ApplicationFramework.Use use) throws SQLException {
-        SqlExecutor.Work<Boolean> transaction = session -> takesShortcut(session)
-                || session.inTransactionOfUser(
-                        work.setting(),
-                        () -> untilEnded(() -> {
-                            use.run(begin(session));
-                            return true;
-                        }));
-        SqlExecutor.Work<Boolean> checked = session -> {
+        search().onLentConnection(session -> {
             requireSameDatabase(session.connection());
-            return transaction.run(session);
-        };
-        if (caller != null) {
-            caller.once(checked);
-        } else if (runner.client.followsHook() || runner.framework.borrowsAsCaller()) {
-            runner.executor.onceAsCaller(checked);
-        } else {
-            runner.executor.once(transaction);
-        }
+            return takesShortcut(session)
+                    || session.inTransactionOfUser(
+                            work.setting(),
+                            () -> untilEnded(() -> {
+                                use.run(begin(session));
+                                return true;
+                            }));
+        });
     }
 
     @Override
-    public void onFrameworkConnection(Statements.Call<?> transaction) throws SQLException {
-        if (caller != null) {
-            caller.requireNoTransactionOfWrapper();
-        }
-        if (work.shortcut().isEmpty() || !runner.executor.once(this::takesShortcut)) {
-            untilEnded(transaction);
-        }
+    public void onFrameworkConnection(Statements.Call<?> transaction, Statements.Call<Boolean> withoutManager)
+            throws SQLException {
+        Statements.Call<Boolean> withManager = () ->
+                (work.shortcut().isPresent() && runner.executor.once(this::takesShortcut)) || untilEnded(transaction);
+        search().forManager(withManager, withoutManager);
+    }
+
+    private ConnectionSearch search() {
+        Facts facts = caller == null ? Facts.NONE.and(Fact.STEP) : caller.facts();
+        return new ConnectionSearch(
+                runner.executor,
+                facts.and(Fact.FRAMEWORK_BORROWS_AS_CALLER, runner.framework.borrowsAsCaller()),
+                caller);
     }
 
     private boolean takesShortcut(SqlSession session) throws SQLException {
@@ -212,15 +212,6 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
         beforeCommit();
         allowEnd();
         local().endsBy("commit");
-    }
-
-    @Override
-    public boolean needsSpareConnection() throws SQLException {
-        if (caller != null) {
-            return caller.needsSpareConnection();
-        }
-        // The framework may prepare its own connections for the hook's tenant.
-        return !HookRunner.isInHook() && runner.executor.isPoolExhausted() && runner.executor.isIndependent();
     }
 
     @Override

@@ -72,10 +72,7 @@ public final class LogDatabase {
         return statements.once(call);
     }
 
-    /**
-     * Whether own writes may be {@link CallerWork}. An interrupt of the caller would close the file of an embedded
-     * database. And without its manager, the caller's JTA transaction cannot be suspended.
-     */
+    /** Whether own writes may be {@link CallerWork}; see {@link SqlClient#acceptsCallers}. */
     public boolean acceptsCallers() {
         return acceptsCallers;
     }
