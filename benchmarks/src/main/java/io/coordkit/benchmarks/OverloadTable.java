@@ -44,7 +44,13 @@ final class OverloadTable {
 
     private final List<String> rows = new ArrayList<>();
 
-    private record Answer(boolean isCommitted, boolean isBusy, long millis) {}
+    private record Answer(boolean isCommitted, boolean isBusy, long millis, long answeredAt) {
+        /** The queue grows and shrinks in turn. So only the time of the answer shows how much work a period has done. */
+        boolean isMeasured(long start) {
+            long second = TimeUnit.NANOSECONDS.toSeconds(answeredAt - start);
+            return second >= WARM_UP_SECONDS && second < WARM_UP_SECONDS + SECONDS;
+        }
+    }
 
     static OverloadTable measure() throws Exception {
         OverloadTable table = new OverloadTable();
@@ -71,14 +77,16 @@ final class OverloadTable {
                         .log(log)
                         .participant(CARD.name(), card)
                         .open()) {
-            List<Future<Answer>> orders = offer(tcc, rate);
+            long start = System.nanoTime();
+            List<Future<Answer>> orders = offer(tcc, rate, start);
             int unfinished = tcc.unfinished(10_000).size();
             System.gc();
             long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
             List<Answer> answers = new ArrayList<>();
-            for (Future<Answer> order : orders.subList(rate * WARM_UP_SECONDS, rate * (WARM_UP_SECONDS + SECONDS))) {
+            for (Future<Answer> order : orders) {
                 answers.add(order.get());
             }
+            answers.removeIf(answer -> !answer.isMeasured(start));
             long commits = answers.stream().filter(Answer::isCommitted).count();
             long[] busy = answers.stream()
                     .filter(Answer::isBusy)
@@ -99,12 +107,10 @@ final class OverloadTable {
         }
     }
 
-    /** The load continues after the measured time, so that the last measured orders meet the same queue. */
-    private static List<Future<Answer>> offer(Tcc tcc, int rate) throws InterruptedException {
+    private static List<Future<Answer>> offer(Tcc tcc, int rate, long start) throws InterruptedException {
         ExecutorService customers = Executors.newCachedThreadPool();
         List<Future<Answer>> orders = new ArrayList<>();
-        long start = System.nanoTime();
-        for (int i = 0; i < rate * (WARM_UP_SECONDS + SECONDS + 5); i++) {
+        for (int i = 0; i < rate * (WARM_UP_SECONDS + SECONDS); i++) {
             TimeUnit.NANOSECONDS.sleep(start + TimeUnit.SECONDS.toNanos(i) / rate - System.nanoTime());
             String gid = "order-" + i;
             orders.add(customers.submit(() -> order(tcc, gid)));
@@ -116,12 +122,12 @@ final class OverloadTable {
     private static Answer order(Tcc tcc, String gid) throws InterruptedException {
         long began = System.nanoTime();
         boolean isCommitted = tcc.begin(gid).run(tx -> tx.call(CARD, "1500")) instanceof Outcome.Committed;
-        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+        long answeredAt = System.nanoTime();
         boolean isBusy = !isCommitted
                 && tcc.abortCause(gid)
                         .filter(cause -> cause.code() == AbortCode.BUSY)
                         .isPresent();
-        return new Answer(isCommitted, isBusy, millis);
+        return new Answer(isCommitted, isBusy, TimeUnit.NANOSECONDS.toMillis(answeredAt - began), answeredAt);
     }
 
     private static final class Provider implements OutsideSteps<String, String> {

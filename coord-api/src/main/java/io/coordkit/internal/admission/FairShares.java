@@ -31,9 +31,12 @@ import org.jspecify.annotations.Nullable;
  * <h2>Overload</h2>
  *
  * A request can have a maximum wait, after which it is turned away. That wait lets a burst pass. But in a queue that
- * stays long, all work would begin just before its caller gives up. So after one request was turned away, the others of
- * its kind wait only a fifth as long, until none has been turned away for a whole maximum wait. Source: Nichols and
+ * stays long, all work would begin just before its caller gives up. So a refusal after a full wait starts an overload,
+ * which lasts for one maximum wait. Meanwhile the requests of that kind wait only a fifth as long. Source: Nichols and
  * Jacobson, "Controlling Queue Delay", ACM Queue 10(5), 2012.
+ *
+ * <p>These early refusals do not prolong the overload. A fixed number of callers keeps a queue equally long, however many
+ * requests are refused. If their usual wait is above the fifth, the overload would never end.
  */
 public final class FairShares {
     public static final Duration STALL = Duration.ofMillis(1_250);
@@ -70,7 +73,7 @@ public final class FairShares {
         int running;
         int hanging;
         boolean hasMaxWaits;
-        OptionalLong lastTurnedAway = OptionalLong.empty();
+        OptionalLong lastFullWait = OptionalLong.empty();
 
         Kind(Object name) {
             this.name = name;
@@ -196,16 +199,17 @@ public final class FairShares {
     }
 
     private void turnAway(Kind kind, long now, List<Runnable> callbacks) {
-
         for (int left = kind.queue.size(); left > 0; left--) {
             Request request = kind.queue.remove();
             boolean isOverloaded =
-                    kind.lastTurnedAway.isPresent() && now - kind.lastTurnedAway.getAsLong() < request.maxWait();
-            if (now - request.since() < request.maxWait() / (isOverloaded ? SHORTER_IN_OVERLOAD : 1)) {
+                    kind.lastFullWait.isPresent() && now - kind.lastFullWait.getAsLong() < request.maxWait();
+            long waited = now - request.since();
+            if (waited < request.maxWait() / (isOverloaded ? SHORTER_IN_OVERLOAD : 1)) {
                 kind.queue.add(request);
             } else {
-
-                kind.lastTurnedAway = OptionalLong.of(now);
+                if (waited >= request.maxWait()) {
+                    kind.lastFullWait = OptionalLong.of(now);
+                }
                 waiting--;
                 callbacks.add(request.turnedAway());
             }

@@ -110,14 +110,43 @@ class FairSharesTest {
             timer.advance(TICK);
         }
 
-        assertThat(ended).hasValueGreaterThan(900);
+        assertThat(ended).hasValueGreaterThan(950);
         assertThat(IntStream.of(triesPerTenSeconds).limit(7))
                 .as("also when the overload begins")
                 .allMatch(tries -> tries >= 170);
-        assertThat(refusedAfter.size()).isBetween(950 * (load - 1), 1_100 * (load - 1));
+        assertThat(refusedAfter.size()).isBetween(800 * (load - 1), 1_200 * (load - 1));
         assertThat(refusedAfter)
-                .allMatch(nanos -> nanos <= Duration.ofMillis(1_100).toNanos());
+                .allMatch(nanos -> nanos <= MAX_WAIT.plusMillis(100).toNanos());
+        assertThat(refusedAfter)
+                .filteredOn(nanos -> nanos <= Duration.ofMillis(1_100).toNanos())
+                .hasSizeGreaterThanOrEqualTo(refusedAfter.size() / 3);
         assertThat(shares.waiting("confirm")).isLessThan(50);
+    }
+
+    /** Each of the twelve callers usually waits 2.2 s, which is more than the shortened wait. */
+    @Test
+    void anOverloadEnds_althoughFixedCallersKeepTheQueueLong() {
+        FairShares shares = new FairShares(ShareLimit.forOneKind(1), timer);
+        AtomicInteger refused = new AtomicInteger();
+        ask(shares, "try", 1);
+        for (int caller = 0; caller < 12; caller++) {
+            callAgainAndAgain(shares, refused);
+        }
+        timer.advance(MAX_WAIT.plusSeconds(1));
+        places("try").remove().close();
+        timer.advance(MAX_WAIT);
+        assertThat(refused.getAndSet(0)).isPositive();
+
+        timer.advance(Duration.ofMinutes(1));
+
+        assertThat(refused).hasValue(0);
+    }
+
+    private void callAgainAndAgain(FairShares shares, AtomicInteger refused) {
+        shares.request("try", MAX_WAIT, working(() -> callAgainAndAgain(shares, refused)), () -> {
+            refused.incrementAndGet();
+            callAgainAndAgain(shares, refused);
+        });
     }
 
     private Consumer<FairShares.Place> working(Runnable then) {
