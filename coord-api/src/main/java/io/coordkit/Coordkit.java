@@ -224,7 +224,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     /**
      * Closes everything that the kit has opened. Deliveries, steps and calls from other services may still be running.
      * They first get 5 s to end, and can use the whole kit during that time. The next start or another process
-     * continues unfinished work. If a database does not answer, each of its parts waits some seconds more. Idempotent.
+     * continues unfinished work. Returns within 15 s, even if a store does not answer. Its parts then continue to close
+     * in the background. Idempotent.
      */
     @Override
     public void close() {

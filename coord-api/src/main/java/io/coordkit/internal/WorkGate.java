@@ -89,6 +89,17 @@ public final class WorkGate {
                 .findFirst();
     }
 
+    /** Lets another thread run a task for this one. A close in that task then does not wait for this thread's work. */
+    static Runnable asWorkOfThisThread(Runnable task) {
+        Pass pass = CURRENT.get();
+        return pass == null
+                ? task
+                : () -> pass.runPart(() -> {
+                    task.run();
+                    return true;
+                });
+    }
+
     private static Stream<Pass> passesOfThread() {
         return Stream.iterate(CURRENT.get(), Objects::nonNull, pass -> pass.outer);
     }

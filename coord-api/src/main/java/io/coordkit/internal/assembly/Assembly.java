@@ -2,6 +2,7 @@ package io.coordkit.internal.assembly;
 
 import io.coordkit.Coordkit;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.internal.CloseDeadline;
 import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +45,7 @@ public final class Assembly {
 
     private final ServiceDescription service;
     private final Threads threads = Threads.ofOpener();
+    private final CloseDeadline deadline = new CloseDeadline(threads);
     private final PartOpener opener;
     private final HostedParticipants participants;
     private final KitServer server;
@@ -53,6 +56,9 @@ public final class Assembly {
 
     /** The open parts, including those of the application. Reading them takes no lock. */
     private final Map<PartKey<?>, AutoCloseable> opened;
+
+    /** The parts whose close has begun. */
+    private final Set<PartKey<?>> closing = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -213,18 +219,26 @@ public final class Assembly {
         working.removeIf(each -> each instanceof BranchEndpoint own && service.endpoints.containsValue(own));
         slots.keySet().stream().map(opened::get).filter(Objects::nonNull).forEach(working::add);
         working.add(server);
-        WorkGate.close(WorkGate.of(working), WorkGate.GRACE);
-        server.close();
+        deadline.close("work", () -> WorkGate.close(WorkGate.of(working), WorkGate.GRACE));
+        deadline.close("server", server::close);
         close(List.of(PartKey.TWO_PHASE, PartKey.TCC));
-        participants.close();
+        deadline.close("participants", participants::close);
+        WorkGate.close(WorkGate.of(participants.all()), Duration.ZERO); // the deadline may have cut their grace short
         opensNothing = true; // until here, a step may have opened any part, also a coordinator
         close(List.of(PartKey.TWO_PHASE, PartKey.TCC, PartKey.SAGAS, PartKey.OUTBOX));
         close(List.copyOf(slots.keySet()));
-        prepared.values().forEach(unstarted -> PartProvider.closeAll(unstarted.opened()));
-        releaseSpares.run();
+        deadline.close("connections", () -> {
+            prepared.values().forEach(unstarted -> PartProvider.closeAll(unstarted.opened()));
+            releaseSpares.run();
+        });
     }
 
     private void close(List<PartKey<?>> keys) {
-        keys.stream().map(slots::get).filter(Objects::nonNull).forEach(LazyStoreConnection::close);
+        for (PartKey<?> key : keys) {
+            LazyStoreConnection<AutoCloseable> slot = slots.get(key);
+            if (slot != null && closing.add(key)) {
+                deadline.close(key.name(), slot::close);
+            }
+        }
     }
 }

@@ -210,7 +210,7 @@ public record PartOpener(PartSettings settings) {
     }
 
     /** Only logs a failure, so that the caller also closes the other objects. */
-    static void close(AutoCloseable part) {
+    public static void close(AutoCloseable part) {
         try {
             part.close();
         } catch (Exception e) {

@@ -9,6 +9,7 @@ import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
+import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.spring.internal.HookBean;
 import io.coordkit.spring.internal.StoreHealth;
@@ -70,17 +71,18 @@ public class CoordkitAutoConfiguration {
                 CompositeObserver.of(observers.orderedStream().toList()),
                 HookBean.runner(beans),
                 threads,
-                new StartOrder(beans));
+                new StartOrder(beans),
+                PartCloser.addTo(beans, beans.getBean("coordkitWork", ApplicationWork.class)));
     }
 
-    @Bean(LOCKS)
+    @Bean(name = LOCKS, destroyMethod = "")
     @ConditionalOnMissingBean
     @ConditionalOnPart("coordkit.locks")
     LockClient locks(CoordkitParts parts) {
         return parts.locks(LOCKS);
     }
 
-    @Bean(BeanNames.TCC)
+    @Bean(name = BeanNames.TCC, destroyMethod = "")
     @ConditionalOnMissingBean
     @ConditionalOnPart("coordkit.tcc")
     Tcc tcc(CoordkitParts parts, ObjectProvider<ServedParticipants> own) {
@@ -93,7 +95,7 @@ public class CoordkitAutoConfiguration {
                 : tcc;
     }
 
-    @Bean(BeanNames.TWO_PHASE)
+    @Bean(name = BeanNames.TWO_PHASE, destroyMethod = "")
     @ConditionalOnMissingBean
     @ConditionalOnPart("coordkit.two-phase")
     TwoPhase twoPhase(CoordkitParts parts, ObjectProvider<ServedParticipants> own) {

@@ -30,6 +30,7 @@ final class CoordkitParts {
     private final HookRunner hook;
     private final Threads threads;
     private final StartOrder order;
+    private final PartCloser closer;
     private final Stores stores = new Stores();
 
     /** @param threads have the inheritable values of the thread that started the application */
@@ -39,23 +40,25 @@ final class CoordkitParts {
             CoordObserver observer,
             HookRunner hook,
             Threads threads,
-            StartOrder order) {
+            StartOrder order,
+            PartCloser closer) {
         this.settings = settings;
         this.clients = clients;
         this.observer = observer;
         this.hook = hook;
         this.threads = threads;
         this.order = order;
+        this.closer = closer;
         new PartSettings(ServiceDescription.of(settings)).refuseUnknownParts();
     }
 
     LockClient locks(String bean) {
-        return open(PartKey.LOCKS, describe("locks", bean));
+        return open(PartKey.LOCKS, bean, describe("locks", bean));
     }
 
     /** Called through the bean definitions of {@link IdRegistrar}. */
     IdGenerator ids(String tag, String bean) {
-        return open(PartKey.ids(tag), describe("ids." + tag, bean));
+        return open(PartKey.ids(tag), bean, describe("ids." + tag, bean));
     }
 
     /** @param local the application's own participants, by their names */
@@ -72,7 +75,7 @@ final class CoordkitParts {
         if (isSet("coordkit." + part.name() + ".name")) {
             order.beforeNamedCoordinator();
         }
-        return open(part, service);
+        return open(part, bean, service);
     }
 
     /** Opens the outbox or the sagas. */
@@ -83,7 +86,7 @@ final class CoordkitParts {
         ServiceDescription service = describe(part.name(), bean);
         service.framework = host;
         service.kafkaProducer.putAll(usesKafka ? clients.kafkaProducer() : Map.of());
-        return open(part, service);
+        return open(part, bean, service);
     }
 
     /** Returns the data source of the outbox or the sagas. Null if their database is no bean. */
@@ -129,7 +132,8 @@ final class CoordkitParts {
         return service;
     }
 
-    private <T extends AutoCloseable> T open(PartKey<T> part, ServiceDescription service) {
+    private <T extends AutoCloseable> T open(PartKey<T> part, String bean, ServiceDescription service) {
+        closer.include(bean);
         return threads.call("coordkit-open", () -> new PartOpener(new PartSettings(service)).open(part));
     }
 }

@@ -40,6 +40,9 @@ final class IdRegistrar implements ImportBeanDefinitionRegistrar {
                 ids.setTargetType(IdGenerator.class);
                 ids.setFactoryBeanName(factory);
                 ids.setFactoryMethodName("ids");
+                if (factory.equals(CoordkitAutoConfiguration.PARTS)) {
+                    ids.setDestroyMethodName(""); // see PartCloser
+                }
                 ids.getConstructorArgumentValues().addIndexedArgumentValue(0, tag);
                 ids.getConstructorArgumentValues().addIndexedArgumentValue(1, name);
                 ids.addQualifier(new AutowireCandidateQualifier(Qualifier.class, tag));

@@ -29,7 +29,7 @@ class OutboxAutoConfiguration {
     @ConditionalOnPart(PREFIX)
     @ConditionalOnMissingBean(Outbox.class)
     static class FromProperties {
-        @Bean(OUTBOX)
+        @Bean(name = OUTBOX, destroyMethod = "")
         Outbox outbox(CoordkitParts parts, @Qualifier(HOST) BackgroundWorkLifecycle host) {
             return parts.hosted(PartKey.OUTBOX, OUTBOX, host);
         }

@@ -26,7 +26,7 @@ class SagaAutoConfiguration {
     @ConditionalOnPart(PREFIX)
     @ConditionalOnMissingBean(Sagas.class)
     static class FromProperties {
-        @Bean(SAGAS)
+        @Bean(name = SAGAS, destroyMethod = "")
         Sagas sagas(CoordkitParts parts, @Qualifier(HOST) BackgroundWorkLifecycle host) {
             return parts.hosted(PartKey.SAGAS, SAGAS, host);
         }

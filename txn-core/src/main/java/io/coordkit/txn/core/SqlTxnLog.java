@@ -149,7 +149,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     public Optional<CoordinatorLease> renew(String coordinator, Duration lease) {
         TxnNames.coordinator(coordinator);
         LogArguments.lease(lease);
-        Optional<CoordinatorLease> renewed = database.ask(
+        Optional<CoordinatorLease> renewed = database.askIdempotent(
                 "renewal of coordinator '" + coordinator + "'", session -> leases.renew(session, coordinator, lease));
         if (renewed.isEmpty()) {
             database.left(coordinator); // a replaced coordinator never leaves
@@ -260,7 +260,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     @Override
     public void finish(List<String> gids) {
         if (!gids.isEmpty()) {
-            database.ask("end of " + gids.size() + " transactions", session -> table.finish(session, gids));
+            database.askIdempotent("end of " + gids.size() + " transactions", session -> table.finish(session, gids));
         }
     }
 

@@ -55,7 +55,8 @@ final class MessageClaims {
     List<StoredMessage> page(String destination, MessageKey from, int limit) {
         if (!sql.headers.isKnown()) {
             List<StoredMessage> page = page(destination, from, limit, "NULL");
-            if (page.stream().noneMatch(StoredMessage::isDue) || !executor.call(REPEATS, sql.headers::exists)) {
+            if (page.stream().noneMatch(StoredMessage::isDue)
+                    || !executor.callIdempotent(REPEATS, sql.headers::exists)) {
                 return page;
             }
         }
@@ -167,6 +168,7 @@ final class MessageClaims {
     }
 
     private <T> T call(SqlExecutor.Work<T> work) {
-        return executor.call(REPEATS, session -> session.sendingFirst(sql.forDeliveries(), () -> work.run(session)));
+        return executor.callIdempotent(
+                REPEATS, session -> session.sendingFirst(sql.forDeliveries(), () -> work.run(session)));
     }
 }

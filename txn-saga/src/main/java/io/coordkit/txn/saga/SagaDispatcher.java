@@ -159,8 +159,8 @@ final class SagaDispatcher {
 
     /** Reads the leases last, because a process has its lease before its first saga. */
     private void handOverOrphans() {
-        List<SagaQueues.Candidate> owned = store.call(store.queues()::running);
-        Set<String> living = owned.isEmpty() ? Set.of() : store.call(store.processes()::livingOwners);
+        List<SagaQueues.Candidate> owned = store.callIdempotent(store.queues()::running);
+        Set<String> living = owned.isEmpty() ? Set.of() : store.callIdempotent(store.processes()::livingOwners);
         owned.stream()
                 .filter(saga -> saga.owner().equals(engine.owner)
                         ? !engine.running.containsKey(saga.run())
@@ -178,8 +178,8 @@ final class SagaDispatcher {
         }
         StatementSetting setting =
                 isRecent(lastBacklog) ? SagaQueues.forBacklog(store.dialect()) : StatementSetting.NONE;
-        List<SagaQueues.Candidate> found =
-                store.call(sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
+        List<SagaQueues.Candidate> found = store.callIdempotent(
+                sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
         found.stream()
                 .filter(saga -> saga.dueInMs() <= 0)
                 .flatMap(saga ->

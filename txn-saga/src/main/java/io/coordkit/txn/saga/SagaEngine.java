@@ -145,7 +145,7 @@ final class SagaEngine {
             added.forEach(plan -> keys.add(plan.key()));
             keys.addAll(keys.stream().map(SagaPlan::twin).toList());
             if (!keys.isEmpty() && !isClosed()) {
-                store.call(sql -> {
+                store.callIdempotent(sql -> {
                     store.processes().renew(sql, owner, keys, options.lease());
                     return true;
                 });

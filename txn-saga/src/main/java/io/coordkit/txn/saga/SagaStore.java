@@ -72,6 +72,11 @@ record SagaStore(
         return executor.call(AFTER_CONTENTION, work);
     }
 
+    /** As {@link #call}, for scans and renewals; see {@link SqlExecutor#callIdempotent}. */
+    <T> T callIdempotent(SqlExecutor.Work<T> work) {
+        return executor.callIdempotent(AFTER_CONTENTION, work);
+    }
+
     Optional<SagaRow> find(String id) {
         return call(sql -> sagas.find(sql, id));
     }

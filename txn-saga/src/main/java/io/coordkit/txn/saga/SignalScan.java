@@ -23,7 +23,7 @@ record SignalScan(SagaEngine engine, SagaStore store) {
         if (queues.isEmpty()) {
             return false;
         }
-        List<WaitTable.News> news = store.call(sql -> store.waits().news(sql, queues));
+        List<WaitTable.News> news = store.callIdempotent(sql -> store.waits().news(sql, queues));
         List<WaitTable.News> seen = new ArrayList<>();
         for (WaitTable.News signal : news) {
             if (!signal.isAwaited()) {
@@ -33,7 +33,7 @@ record SignalScan(SagaEngine engine, SagaStore store) {
             }
         }
         if (!seen.isEmpty()) {
-            store.call(sql -> {
+            store.callIdempotent(sql -> {
                 store.waits().seen(sql, seen);
                 return true;
             });

@@ -12,6 +12,9 @@ import java.time.Duration;
  * HikariCP, which is optional here. Thread-safe.
  */
 public final class OwnPool extends HikariDataSource implements OwnSource {
+    /** After a silent outage, a borrower waits this long for each idle connection in turn. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
     private final OpenedConnections opened;
 
     private OwnPool(HikariConfig config, OpenedConnections opened) {
@@ -37,6 +40,7 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         config.setMaximumPoolSize(size);
         config.setMinimumIdle(1);
         config.setConnectionTimeout(wait.toMillis());
+        config.setValidationTimeout(CHECK_TIMEOUT.toMillis());
         try {
             return new OwnPool(config, opened);
         } catch (RuntimeException e) { // the pool wraps every failure of the driver

@@ -179,7 +179,7 @@ public final class ServiceClaims {
 
     /** A running process is not stopped if another service has started while its claims were expired. */
     private void renew() {
-        if (!renewals.isStopped() && !call(sql -> table.renew(sql, held))) {
+        if (!renewals.isStopped() && !database.callIdempotent(AFTER_CONTENTION, sql -> table.renew(sql, held))) {
             addAndWarn(held);
         }
     }

@@ -14,6 +14,7 @@ import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class SqlExecutor {
     /** Shorter than the usual limits of pools that look for leaks. */
     private static final Duration LONGEST_HOLD = Duration.ofSeconds(25);
 
+    private static final StatementTimeouts FIRST_ATTEMPT = StatementTimeouts.atMost(Duration.ofSeconds(5));
     private static final Logger log = LoggerFactory.getLogger(SqlExecutor.class);
 
     /** The kind of work. Each kind has its own spare connection, so that it never waits for another kind. */
@@ -97,6 +99,22 @@ public final class SqlExecutor {
      */
     public <T> T call(SqlRetryPolicy repeats, Work<T> work) {
         return repeat(repeats, attempt -> once(work));
+    }
+
+    /**
+     * As {@link #call}, for a poll or a renewal that may take effect twice. A whole part waits for such work, and a
+     * connection that was lost without notice would stop the part for the full limit. So the first attempt gets only a
+     * few seconds. The second one has the full limit, because the statement may just be slow.
+     */
+    public <T> T callIdempotent(SqlRetryPolicy repeats, Work<T> work) {
+        return repeat(repeats, attempt -> {
+            try {
+                return with(FIRST_ATTEMPT).once(work);
+            } catch (SQLTimeoutException e) {
+                log.debug("{} has not answered, so the statement is sent again", database, e);
+                return once(work);
+            }
+        });
     }
 
     /** As {@link #call}, for work that borrows its connections itself. */

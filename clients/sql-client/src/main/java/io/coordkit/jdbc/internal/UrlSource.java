@@ -8,6 +8,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
@@ -26,10 +27,14 @@ public final class UrlSource implements OwnSource {
 
     private final String url;
     private final DriverLogin login;
-    private final Map<String, String> limits;
+    private final Duration connect;
+    private final Duration answer;
     private final Consumer<Connection> onOpen;
     private final AtomicBoolean hasConnected = new AtomicBoolean();
     private volatile int loginTimeout;
+
+    /** A pool opens one connection at a time, so a login without an answer must not take as long as a statement may. */
+    private volatile Duration loginAnswer;
 
     /**
      * The time limits apply to servers, unless the URL or the login set others.
@@ -38,13 +43,15 @@ public final class UrlSource implements OwnSource {
      * @param answer the limit for an answer of the server
      */
     public UrlSource(String url, DriverLogin login, Duration connect, Duration answer) {
-        this(url, login, JdbcUrl.limits(url, connect, answer), connection -> {});
+        this(url, login, connect, answer, connection -> {});
     }
 
-    private UrlSource(String url, DriverLogin login, Map<String, String> limits, Consumer<Connection> onOpen) {
+    private UrlSource(String url, DriverLogin login, Duration connect, Duration answer, Consumer<Connection> onOpen) {
         this.url = url;
         this.login = login;
-        this.limits = limits;
+        this.connect = connect;
+        this.answer = answer;
+        this.loginAnswer = answer;
         this.onOpen = onOpen;
     }
 
@@ -58,14 +65,12 @@ public final class UrlSource implements OwnSource {
 
     /** Returns a source like this one, which reports each connection that it opens. */
     UrlSource reportingTo(Consumer<Connection> listener) {
-        return new UrlSource(url, login, limits, listener);
+        return new UrlSource(url, login, connect, answer, listener);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        Properties properties = login.properties();
-        limits.forEach(properties::putIfAbsent);
-        Connection connection = DriverManager.getConnection(url, properties);
+        Connection connection = logIn();
         if (!hasConnected.getAndSet(true) && !WrappedUrls.hasKnownDriver(url)) {
             log.warn(
                     "Coordkit does not know the driver of {}, and cannot limit the time for connecting. If the server"
@@ -73,6 +78,27 @@ public final class UrlSource implements OwnSource {
                     JdbcUrl.place(url));
         }
         onOpen.accept(connection);
+        return connection;
+    }
+
+    private Connection logIn() throws SQLException {
+        Duration limit = loginAnswer;
+        Properties properties = login.properties();
+        Map<String, String> limits = new HashMap<>(JdbcUrl.limits(url, connect, limit));
+        limits.keySet().removeIf(properties::containsKey);
+        properties.putAll(limits);
+        long began = System.nanoTime();
+        Connection connection = DriverManager.getConnection(url, properties);
+        Duration ample = connect.plusNanos(System.nanoTime() - began).multipliedBy(2);
+        loginAnswer = ample.compareTo(answer) < 0 ? ample : answer;
+        if (limits.containsKey("socketTimeout") && !limit.equals(answer)) {
+            try {
+                connection.setNetworkTimeout(Runnable::run, Math.toIntExact(answer.toMillis()));
+            } catch (SQLException | RuntimeException e) { // drivers throw both
+                connection.close();
+                throw e;
+            }
+        }
         return connection;
     }
 

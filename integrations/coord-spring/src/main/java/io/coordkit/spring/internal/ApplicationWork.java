@@ -1,6 +1,8 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.internal.CloseDeadline;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -36,6 +38,8 @@ public final class ApplicationWork
 
     /** The gates of parts that need not be beans. The application may open and close any number of them. */
     private final Set<WorkGate> included = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private final CloseDeadline deadline = new CloseDeadline(Threads.ofOpener());
 
     private volatile boolean hasAllBeans;
     private volatile boolean isRunning;
@@ -77,6 +81,15 @@ public final class ApplicationWork
                                 + " Do not wait for it in a constructor or in @PostConstruct");
             }
             LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /** Closes a part. If the application closes, all parts share one deadline. */
+    public void closePart(String name, Runnable close) {
+        if (isClosing) {
+            deadline.close(name, close);
+        } else {
+            close.run();
         }
     }
 
@@ -129,7 +142,7 @@ public final class ApplicationWork
             }
         }
         if (isClosing) {
-            WorkGate.close(gates, WorkGate.GRACE);
+            closePart("work", () -> WorkGate.close(gates, WorkGate.GRACE));
         } else {
             WorkGate.awaitRunning(gates, WorkGate.GRACE);
         }

@@ -33,6 +33,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
     private final Supplier<ServiceDescription> service;
     private final Threads threads;
     private final InquiryLogs logs;
+    private final ApplicationWork work;
     private final List<BranchEndpoint> opened = new CopyOnWriteArrayList<>();
 
     /** @param threads have the inheritable values of the thread that started the application */
@@ -46,6 +47,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
         this.service = service;
         this.threads = threads;
         this.logs = new InquiryLogs(beans);
+        this.work = beans.getBean(ApplicationWork.class);
     }
 
     @Override
@@ -64,7 +66,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
             GuardedParticipant participant =
                     threads.call("coordkit-open", new ParticipantParts(beans, each).opener(parts, asked));
             opened.add(participant);
-            beans.getBean(ApplicationWork.class).include(participant.gate());
+            work.include(participant.gate());
             each.opened().complete(participant);
         }
     }
@@ -80,7 +82,9 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
                 .forEach(each -> each.opened()
                         .completeExceptionally(
                                 new TxnException("Participant '" + each.name() + "' has not started", null)));
-        opened.forEach(BranchEndpoint::close);
-        logs.close();
+        work.closePart("participants", () -> {
+            opened.forEach(BranchEndpoint::close);
+            logs.close();
+        });
     }
 }

@@ -62,6 +62,11 @@ public final class LogDatabase {
         return answer(what, () -> statements.call(AFTER_CONFLICT, call));
     }
 
+    /** As {@link #ask}, for background work; see {@link SqlExecutor#callIdempotent}. */
+    public <T> T askIdempotent(String what, SqlExecutor.Work<T> call) {
+        return answer(what, () -> statements.callIdempotent(AFTER_CONFLICT, call));
+    }
+
     /** As {@link #ask}, but a conflict with another transaction ends the call. */
     public <T> T askUnlessLocked(String what, SqlExecutor.Work<T> call) {
         return answer(what, () -> statements.call(UNLESS_LOCKED, call));

@@ -21,7 +21,7 @@ public record SqlClaims(LogDatabase database, LogTable table, LeaseTable leases,
     public List<TxnRecord> next(int limit) {
         for (int start = 0; ; start += limit) {
             int passedOver = start;
-            List<LeaseTable.Abandoned> found = database.ask(
+            List<LeaseTable.Abandoned> found = database.askIdempotent(
                     "list of abandoned transactions", session -> leases.abandoned(session, claim, passedOver, limit));
             List<TxnRecord> claimed = found.stream()
                     .filter(this::isWanted)
