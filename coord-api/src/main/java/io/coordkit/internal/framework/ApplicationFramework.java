@@ -182,7 +182,10 @@ public interface ApplicationFramework {
         /** Makes the sessions without a transaction return their connections to the pool. */
         default void returnIdleConnections() {}
 
-        /** Resumes the transactions and sessions. */
+        /** Reports that the call has passed its time limit, so {@link #close} must not wait for the database. */
+        default void markOverdue() {}
+
+        /** Resumes the transactions and sessions, and refreshes their outdated entities. */
         @Override
         void close();
     }

@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.spring.internal.ViewSessions;
+import io.coordkit.spring.internal.entities.ViewSessions;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.TccTransaction;

@@ -1,6 +1,8 @@
 package io.coordkit.spring.internal;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.spring.internal.entities.CallerEntities;
+import io.coordkit.spring.internal.entities.ViewSessions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -25,6 +27,8 @@ import org.springframework.util.ClassUtils;
 final class OuterTransactions implements AutoCloseable {
     static final boolean HAS_JTA =
             ClassUtils.isPresent("jakarta.transaction.TransactionManager", OuterTransactions.class.getClassLoader());
+
+    private static final boolean HAS_HIBERNATE = ManagedTransactions.isHibernatePresent();
 
     private final boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();
     private final List<TransactionSynchronization> callbacks =
@@ -66,9 +70,19 @@ final class OuterTransactions implements AutoCloseable {
     static ApplicationFramework.Suspension suspendAll(DataSource source, Optional<ManagedTransactions> manager) {
         OuterTransactions outer = new OuterTransactions(false);
         outer.suspend();
-        outer.suspendJta();
-        Collection<Object> bound = outer.hidden.hideAll();
+        Collection<Object> bound;
+        List<CallerEntities> entities;
+        try {
+            outer.suspendJta();
+            bound = outer.hidden.hideAll();
+            entities = HAS_HIBERNATE ? CallerEntities.watch(bound) : List.of();
+        } catch (RuntimeException | LinkageError e) {
+            outer.close();
+            throw e;
+        }
         return new ApplicationFramework.Suspension() {
+            private boolean isOverdue;
+
             /** Without a manager of JDBC or JPA, JTA or another library may have a transaction on the data source. */
             @Override
             public boolean isComplete() {
@@ -94,14 +108,25 @@ final class OuterTransactions implements AutoCloseable {
 
             @Override
             public void returnIdleConnections() {
-                if (!outer.isActive && !outer.isSynchronized && ManagedTransactions.isHibernatePresent()) {
+                if (!outer.isActive && !outer.isSynchronized && HAS_HIBERNATE) {
                     ViewSessions.returnIdleConnections(bound);
                 }
             }
 
             @Override
+            public void markOverdue() {
+                isOverdue = true;
+            }
+
+            @Override
             public void close() {
-                outer.close();
+                try {
+                    outer.close();
+                } finally {
+                    for (CallerEntities each : entities) {
+                        each.update(!isOverdue);
+                    }
+                }
             }
         };
     }
@@ -131,14 +156,9 @@ final class OuterTransactions implements AutoCloseable {
     }
 
     private void suspendJta() {
-        try {
-            if (HAS_JTA) {
-                ApplicationManagers.beansOfAllApplications(PlatformTransactionManager.class)
-                        .forEach(manager -> JtaTransactions.suspend(manager, hidden));
-            }
-        } catch (RuntimeException e) {
-            close();
-            throw e;
+        if (HAS_JTA) {
+            ApplicationManagers.beansOfAllApplications(PlatformTransactionManager.class)
+                    .forEach(manager -> JtaTransactions.suspend(manager, hidden));
         }
     }
 

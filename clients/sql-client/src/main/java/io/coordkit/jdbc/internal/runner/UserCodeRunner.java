@@ -94,7 +94,13 @@ public final class UserCodeRunner {
         Runnable resume = UnmanagedTransactions.suspend();
         try (ApplicationFramework.Suspension suspended = framework.suspend(client.source())) {
             CallerConnections caller = executor.forCaller(suspended, hasHook, limit);
-            return caller.inTime(() -> call.apply(caller));
+            try {
+                return caller.inTime(() -> call.apply(caller));
+            } finally {
+                if (caller.isOverdue()) {
+                    suspended.markOverdue();
+                }
+            }
         } finally {
             resume.run();
             if (wasInterrupted) {

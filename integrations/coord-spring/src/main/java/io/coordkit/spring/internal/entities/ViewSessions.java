@@ -1,4 +1,4 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.entities;
 
 import java.util.Collection;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -15,16 +15,17 @@ public final class ViewSessions {
         for (Object resource : resources) {
             if (resource instanceof EntityManagerHolder holder
                     && holder.getEntityManager().isOpen()
-                    && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session
-                    && !session.isTransactionInProgress()) {
-                returnIfIdle(session.getJdbcCoordinator().getLogicalConnection());
+                    && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session) {
+                returnIfIdle(session);
             }
         }
     }
 
     /** A connection with an open stream of results is not idle. */
-    private static void returnIfIdle(LogicalConnectionImplementor connection) {
-        if (connection.isPhysicallyConnected()
+    static void returnIfIdle(SharedSessionContractImplementor session) {
+        LogicalConnectionImplementor connection = session.getJdbcCoordinator().getLogicalConnection();
+        if (!session.isTransactionInProgress()
+                && connection.isPhysicallyConnected()
                 && connection.getConnectionHandlingMode() == PhysicalConnectionHandlingMode.DELAYED_ACQUISITION_AND_HOLD
                 && !connection.getResourceRegistry().hasRegisteredResources()) {
             connection.manualDisconnect();

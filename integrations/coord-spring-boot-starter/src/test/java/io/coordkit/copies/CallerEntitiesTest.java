@@ -1,0 +1,353 @@
+package io.coordkit.copies;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.sagas.SmallApplication;
+import io.coordkit.spring.Warnings;
+import io.coordkit.spring.internal.entities.CallerEntities;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.Tcc;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A request with open-in-view loads an order, runs own writes, and then notes a receipt. */
+class CallerEntitiesTest {
+    private static AnnotationConfigApplicationContext application;
+
+    private final EntityManagerFactory factory = application.getBean(EntityManagerFactory.class);
+    private final HikariDataSource pool = application.getBean(HikariDataSource.class);
+    private final EntityManager request = factory.createEntityManager();
+    private final EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+    private final Warnings warnings = new Warnings(CallerEntities.class.getName());
+    private Order order;
+
+    static class Application {
+        @Bean
+        HikariDataSource database() {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0");
+            pool.setConnectionTimeout(1_000);
+            return pool;
+        }
+
+        @Bean
+        LocalContainerEntityManagerFactoryBean entities(HikariDataSource pool) {
+            LocalContainerEntityManagerFactoryBean bean = new LocalContainerEntityManagerFactoryBean();
+            bean.setDataSource(pool);
+            bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            bean.setPackagesToScan(Order.class.getPackageName());
+            bean.setJpaPropertyMap(
+                    Map.of("hibernate.hbm2ddl.auto", "create-only", "hibernate.default_batch_fetch_size", 8));
+            return bean;
+        }
+
+        @Bean
+        JpaTransactionManager manager() {
+            return new JpaTransactionManager();
+        }
+    }
+
+    @BeforeAll
+    static void start() {
+        application = SmallApplication.with(
+                Application.class, "coordkit.tcc.log=app:database", "coordkit.tcc.log-timeout=1s");
+        application.refresh();
+    }
+
+    @AfterAll
+    static void stop() {
+        application.close();
+    }
+
+    @BeforeEach
+    void beginRequest() {
+        TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(request));
+        loadNewOrder();
+    }
+
+    @AfterEach
+    void endRequest() {
+        TransactionSynchronizationManager.unbindResource(factory);
+        request.close();
+        warnings.close();
+    }
+
+    private void loadNewOrder() {
+        order = new Order();
+        order.add("cup");
+        order.add("tea");
+        order.tags.add("web");
+        transactional(() -> entities.persist(order));
+        request.clear();
+        order = find();
+        assertThat(order).hasToString("new none [web] [cup0, tea0]");
+    }
+
+    private Order find() {
+        return (Order) Hibernate.unproxy(entities.find(Order.class, order.id));
+    }
+
+    private static void transactional(Runnable work) {
+        new TransactionTemplate(application.getBean(JpaTransactionManager.class))
+                .executeWithoutResult(status -> work.run());
+    }
+
+    private static void ownWrites(Runnable work) {
+        run(Duration.ofMinutes(1), work).orElseThrow();
+    }
+
+    private static Outcome<String> run(Duration timeout, Runnable work) {
+        try {
+            return application
+                    .getBean(Tcc.class)
+                    .begin(UUID.randomUUID().toString())
+                    .timeout(timeout)
+                    .run(tx -> "order", (connection, value) -> work.run());
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private void pay() {
+        find().state = "paid";
+    }
+
+    /** Changes the order and each line through the request's session. Returns what the database has then. */
+    private String storedAfterReceipt() {
+        transactional(() -> {
+            Order found = find();
+            if (found != null) {
+                found.receipt = "sent";
+                found.lines.forEach(line -> line.pieces++);
+            }
+        });
+        try (EntityManager other = factory.createEntityManager()) {
+            String stored = String.valueOf(other.find(Order.class, order.id));
+            assertThat(String.valueOf(find())).as("the request's copy").isEqualTo(stored);
+            return stored;
+        }
+    }
+
+    enum Write {
+        PROPERTY,
+        VERSIONED_CHILD,
+        ELEMENT,
+        NEW_COLLECTION,
+        NEW_CHILD,
+        ORPHAN,
+        DELETE,
+        MERGED_COPY,
+        BULK_AND_CLEAR,
+        BULK_AND_REFRESH
+    }
+
+    private void write(Write write) {
+        switch (write) {
+            case PROPERTY -> pay();
+            case VERSIONED_CHILD -> find().line("tea").pieces = 5;
+            case ELEMENT -> find().tags.add("gift");
+            case NEW_COLLECTION -> find().tags = new HashSet<>(Set.of("gift"));
+            case NEW_CHILD -> entities.persist(find().add("pot"));
+            case ORPHAN -> find().lines.remove(find().line("tea"));
+            case DELETE -> entities.remove(entities.getReference(Order.class, order.id));
+            case MERGED_COPY -> {
+                order.state = "paid";
+                order.tags = new HashSet<>(Set.of("gift"));
+                order.line("tea").pieces = 5;
+                order.add("pot");
+                entities.merge(order);
+            }
+            case BULK_AND_CLEAR -> {
+                entities.createQuery("UPDATE orders SET state = 'paid'").executeUpdate();
+                entities.clear();
+            }
+            case BULK_AND_REFRESH -> {
+                entities.createQuery("UPDATE orders SET state = 'paid'").executeUpdate();
+                entities.refresh(find());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void commit_storesTheSameAsTransactional(Write write) {
+        transactional(() -> write(write));
+        String expected = storedAfterReceipt();
+        loadNewOrder();
+
+        ownWrites(() -> write(write));
+
+        assertThat(storedAfterReceipt()).isEqualTo(expected).isNotEqualTo("new sent [web] [cup1, tea1]");
+        assertThat(request.contains(order)).isEqualTo(write != Write.DELETE);
+        assertThat(warnings.texts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void abort_storesNothing_asTransactionalDoes(Write write) {
+        for (Consumer<Runnable> way :
+                List.<Consumer<Runnable>>of(CallerEntitiesTest::transactional, CallerEntitiesTest::ownWrites)) {
+            loadNewOrder();
+            assertThat(catchThrowable(() -> way.accept(() -> {
+                        write(write);
+                        entities.flush();
+                        throw new IllegalStateException("no paper");
+                    })))
+                    .hasStackTraceContaining("no paper");
+            assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea1]");
+        }
+    }
+
+    @Test
+    void copyThatOwnWritesOnlyChange_isResetWithAWarning() {
+        ownWrites(() -> {
+            order.tags.add("gift");
+            order.line("tea").pieces = 5;
+        });
+
+        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea1]");
+        assertThat(warnings.texts()).singleElement().asString().contains("have not stored them");
+    }
+
+    @Test
+    void childThatWasChangedBefore_keepsItsChange_withOneWarning() {
+        order.line("tea").pieces = 5;
+
+        ownWrites(this::pay);
+        ownWrites(this::pay);
+
+        assertThat(storedAfterReceipt()).isEqualTo("paid sent [web] [cup1, tea6]");
+        assertThat(warnings.texts()).singleElement().asString().contains("Order$Line", "unsaved changes");
+    }
+
+    @Test
+    void childThatIsDeletedAlone_leavesTheCollectionOfItsParent() {
+        Long tea = order.line("tea").id;
+
+        ownWrites(() -> entities.remove(entities.getReference(Order.Line.class, tea)));
+
+        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1]");
+    }
+
+    @Test
+    void copyThatOwnWritesOnlyRead_stillConflictsWithOtherWriters() {
+        new JdbcTemplate(pool).update("UPDATE line SET version = version + 1");
+
+        ownWrites(() -> find().line("tea").order.state = "paid");
+
+        assertThat(catchThrowable(this::storedAfterReceipt)).hasStackTraceContaining("OptimisticLock");
+    }
+
+    @Test
+    void proxy_showsTheWrites_andStaysTheSameObject() {
+        request.clear();
+        Order proxy = request.getReference(Order.class, order.id);
+        Hibernate.initialize(proxy);
+
+        ownWrites(this::pay);
+
+        assertThat(request.find(Order.class, order.id)).isSameAs(proxy).hasToString("paid none [web] [cup0, tea0]");
+        assertThat(storedAfterReceipt()).startsWith("paid sent");
+    }
+
+    @Test
+    void transactionOfTheCaller_seesTheWrites_andCommitsChangesToItsCopies() {
+        transactional(() -> {
+            ownWrites(() -> {
+                pay();
+                order.line("tea").pieces = 5;
+            });
+            assertThat(Hibernate.isInitialized(order.lines)).isTrue();
+            order.receipt = "printed";
+        });
+
+        assertThat(storedAfterReceipt()).isEqualTo("paid sent [web] [cup1, tea6]");
+    }
+
+    @Test
+    void requestWithoutAConnection_hasNoneAfterTheRefresh() {
+        var connection =
+                request.unwrap(SessionImplementor.class).getJdbcCoordinator().getLogicalConnection();
+        connection.manualDisconnect();
+
+        ownWrites(this::pay);
+
+        assertThat(order.state).isEqualTo("paid");
+        assertThat(connection.isPhysicallyConnected()).isFalse();
+    }
+
+    @Test
+    void exhaustedPool_detachesTheCopies_andKeepsTheOutcome() {
+        request.unwrap(SessionImplementor.class)
+                .getJdbcCoordinator()
+                .getLogicalConnection()
+                .manualDisconnect();
+        List<Connection> held = new ArrayList<>();
+        try {
+            assertThat(catchThrowable(() -> {
+                        while (true) {
+                            held.add(pool.getConnection());
+                        }
+                    }))
+                    .isInstanceOf(SQLException.class);
+            ownWrites(() -> {
+                pay();
+                find().line("tea").pieces = 5;
+            });
+        } finally {
+            held.forEach(JdbcUtils::closeConnection);
+        }
+
+        assertThat(request.contains(order)).isFalse();
+        assertThat(warnings.texts()).singleElement().asString().contains("detached");
+        assertThat(storedAfterReceipt()).isEqualTo("paid sent [web] [cup1, tea6]");
+    }
+
+    @Test
+    void ownWritesPastTheirTimeLimit_detachTheCopy() {
+        Outcome<String> outcome = run(Duration.ofSeconds(1), () -> {
+            pay();
+            entities.flush();
+            new CompletableFuture<>()
+                    .completeOnTimeout("late", 3, TimeUnit.SECONDS)
+                    .join();
+        });
+
+        assertThat(outcome).isNotInstanceOf(Outcome.Committed.class);
+        assertThat(request.contains(order)).isFalse();
+    }
+}

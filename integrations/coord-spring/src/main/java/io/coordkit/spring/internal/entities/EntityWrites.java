@@ -1,0 +1,124 @@
+package io.coordkit.spring.internal.entities;
+
+import io.coordkit.internal.logging.Throttle;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.EntityKey;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.AbstractCollectionEvent;
+import org.hibernate.event.spi.EventSource;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.RefreshContext;
+import org.hibernate.event.spi.RefreshEvent;
+import org.hibernate.event.spi.RefreshEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which entities the current thread writes, in any session of one factory. Hibernate does not know the rows of
+ * a bulk update. But code that needs its result refreshes the entity or clears the session, so these calls count as
+ * writes too. Not thread-safe.
+ */
+final class EntityWrites implements AutoCloseable {
+    private final Listener listener;
+    private final @Nullable EntityWrites outer;
+    private final Set<EntityKey> keys = new HashSet<>();
+    private boolean hasCleared;
+
+    EntityWrites(SessionFactoryImplementor factory) {
+        listener = Listener.of(factory.getEventEngine().getListenerRegistry());
+        outer = listener.current.get();
+        listener.current.set(this);
+    }
+
+    boolean mayInclude(EntityKey key) {
+        return hasCleared || keys.contains(key);
+    }
+
+    /** Limits the warnings about this factory's entities. */
+    Throttle.PerKey warnings() {
+        return listener.warnings;
+    }
+
+    /** Ends the recording. */
+    @Override
+    public void close() {
+        listener.current.set(outer);
+    }
+
+    /** Hibernate has listeners only for a whole factory. This one is added at its first use, and stays. Thread-safe. */
+    private static final class Listener implements RefreshEventListener {
+        @SuppressWarnings("ThreadLocalUsage") // each factory has its own entities
+        private final ThreadLocal<@Nullable EntityWrites> current = new ThreadLocal<>();
+
+        private final Throttle.PerKey warnings = new Throttle.PerKey(System::nanoTime);
+
+        static synchronized Listener of(EventListenerRegistry registry) {
+            List<RefreshEventListener> all = new ArrayList<>();
+            registry.getEventListenerGroup(EventType.REFRESH)
+                    .fireEventOnEachListener(all, (each, found) -> found.add(each));
+            return all.stream()
+                    .filter(Listener.class::isInstance)
+                    .map(Listener.class::cast)
+                    .findAny()
+                    .orElseGet(() -> new Listener().addTo(registry));
+        }
+
+        private Listener addTo(EventListenerRegistry registry) {
+            registry.appendListeners(EventType.REFRESH, this);
+            registry.appendListeners(EventType.PRE_UPDATE, event -> beforeWrite(event.getId(), event.getPersister()));
+            registry.appendListeners(EventType.PRE_DELETE, event -> beforeWrite(event.getId(), event.getPersister()));
+            registry.appendListeners(EventType.PRE_COLLECTION_UPDATE, this::addOwner);
+            registry.appendListeners(EventType.PRE_COLLECTION_REMOVE, this::addOwner);
+            registry.appendListeners(EventType.PRE_COLLECTION_RECREATE, this::addOwner);
+            // Spring also clears a session after its rollback.
+            registry.appendListeners(
+                    EventType.CLEAR,
+                    event -> record(
+                            writes -> writes.hasCleared |= event.getSession().isTransactionInProgress()));
+            return this;
+        }
+
+        /** Returns false, which lets the write happen. */
+        private boolean beforeWrite(Object id, EntityPersister type) {
+            record(writes -> writes.keys.add(new EntityKey(id, type)));
+            return false;
+        }
+
+        private void addOwner(AbstractCollectionEvent event) {
+            add(event.getSession(), event.getAffectedOwnerOrNull());
+        }
+
+        @Override
+        public void onRefresh(RefreshEvent event) {
+            add(event.getSession(), event.getObject());
+        }
+
+        @Override
+        public void onRefresh(RefreshEvent event, RefreshContext cascade) {
+            onRefresh(event);
+        }
+
+        /** @param session null for a stateless session */
+        private void add(@Nullable EventSource session, @Nullable Object entity) {
+            if (current.get() != null && session != null && entity != null && Hibernate.isInitialized(entity)) {
+                EntityEntry entry = session.getPersistenceContextInternal().getEntry(Hibernate.unproxy(entity));
+                if (entry != null) {
+                    record(writes -> writes.keys.add(entry.getEntityKey()));
+                }
+            }
+        }
+
+        private void record(Consumer<EntityWrites> note) {
+            for (EntityWrites writes = current.get(); writes != null; writes = writes.outer) {
+                note.accept(writes);
+            }
+        }
+    }
+}
