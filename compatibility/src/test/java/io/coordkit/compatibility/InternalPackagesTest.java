@@ -30,13 +30,16 @@ class InternalPackagesTest {
             modules("lock-etcd id-store-etcd").mayUse("etcd.internal"),
             modules("lock-zookeeper id-store-zookeeper").mayUse("zookeeper.internal"),
             modules("sql-client lock-sql id-store-sql txn-core txn-tcc txn-2pc txn-saga txn-outbox")
-                    .mayUse("internal.assembly internal.sql jdbc.internal jdbc.internal.background"),
+                    .mayUse("internal.assembly internal.sql jdbc.internal jdbc.internal.background"
+                            + " jdbc.internal.pool jdbc.internal.source jdbc.internal.timeout"),
 
             // Transactions, sagas and messages. The transports know no database and no coordinator.
             modules("sql-client txn-*").mayUse("internal internal.admission txn.internal"),
             modules("sql-client txn-core txn-tcc txn-2pc txn-saga txn-outbox")
                     .mayUse("internal.budget internal.framework internal.hook jdbc.internal.runner"),
             modules("txn-tcc txn-2pc").mayUse("txn.coordinator.internal txn.core.internal"),
+            modules("txn-core").mayUse("jdbc.internal.search"),
+            modules("txn-saga txn-outbox").mayUse("jdbc.internal.claims"),
             modules("txn-2pc").mayUse("jdbc.internal.xa"),
             modules("txn-saga").mayUse("saga.internal txn.core.internal"),
             modules("txn-outbox").mayUse("outbox.internal"),
@@ -44,7 +47,7 @@ class InternalPackagesTest {
 
             // Integrations.
             modules("coord-codecs").mayUse("txn.internal"),
-            modules("coord-jta").mayUse("internal.framework internal.sql jdbc.internal"),
+            modules("coord-jta").mayUse("internal.framework internal.sql jdbc.internal.pool"),
             modules("coord-kafka").mayUse("internal.assembly outbox.internal txn.outbox.internal"),
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
             modules("coord-spring").mayUse("console.internal console.internal.web lock.internal txn.internal"),
@@ -54,7 +57,8 @@ class InternalPackagesTest {
             modules("coord-console coordctl").mayUse("internal internal.assembly id.internal txn.internal"),
             modules("coord-console").mayUse("internal.server lock.internal outbox.internal saga.internal"),
             modules("coordctl").mayUse("console.internal console.internal.web"),
-            modules("coordctl").mayUse("etcd.internal internal.sql jdbc.internal redis.internal zookeeper.internal"),
+            modules("coordctl")
+                    .mayUse("etcd.internal internal.sql jdbc.internal.source redis.internal zookeeper.internal"),
             modules("coordctl").mayUse("txn.core.internal txn.core.internal.detached txn.twophase.internal"));
 
     private record Permission(Pattern modules, Set<String> packages) {

@@ -1,7 +1,7 @@
 package io.coordkit.jta;
 
-import io.coordkit.jdbc.internal.EnlistingPool;
-import io.coordkit.jdbc.internal.FrameworkDataSource;
+import io.coordkit.jdbc.internal.pool.EnlistingPool;
+import io.coordkit.jdbc.internal.pool.FrameworkDataSource;
 import jakarta.transaction.TransactionManager;
 import java.util.Objects;
 import javax.sql.DataSource;

@@ -3,7 +3,7 @@ package io.coordkit.jta;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.SqlFailureKind;
-import io.coordkit.jdbc.internal.EnlistingPool;
+import io.coordkit.jdbc.internal.pool.EnlistingPool;
 import io.coordkit.txn.TxnException;
 import jakarta.transaction.InvalidTransactionException;
 import jakarta.transaction.RollbackException;

@@ -1,6 +1,6 @@
 package io.coordkit.jta;
 
-import io.coordkit.jdbc.internal.EnlistingPool;
+import io.coordkit.jdbc.internal.pool.EnlistingPool;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;

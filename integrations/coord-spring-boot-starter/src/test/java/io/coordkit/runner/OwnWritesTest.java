@@ -12,7 +12,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.CallerConnections;
+import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.Patiently;

@@ -2,13 +2,14 @@ package io.coordkit.lock.sql;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.SqlFailureKind;
-import io.coordkit.jdbc.internal.DriverLogin;
-import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
-import io.coordkit.jdbc.internal.StatementTimeouts;
-import io.coordkit.jdbc.internal.UrlSource;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.OwnPool;
+import io.coordkit.jdbc.internal.source.UrlSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
@@ -45,8 +46,8 @@ final class SqlDatabase implements AutoCloseable {
     private SqlDatabase(SqlClient client, LockRows rows, String place, Runnable onClose) {
         this.place = place;
         this.rows = rows;
-        this.statements = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, LIMITS);
-        this.renewing = client.sqlExecutor(SqlExecutor.Use.RENEWALS, LIMITS);
+        this.statements = client.sqlExecutor(ConnectionUse.STATEMENTS, LIMITS);
+        this.renewing = client.sqlExecutor(ConnectionUse.RENEWALS, LIMITS);
         this.calls = new SqlLockCalls(client.executor(NAME, MOST_CONNECTIONS - 3), place, SqlFailureKind::isContention);
         this.renewals = new SqlRenewals(
                 rows,

@@ -2,7 +2,7 @@ package io.coordkit.lock.sql;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.coordkit.lock.sql;
 
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;

@@ -5,7 +5,7 @@ import static io.coordkit.lock.sql.Requests.grant;
 import static io.coordkit.lock.sql.Requests.granted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;

@@ -3,7 +3,7 @@ package io.coordkit.txn.twophase;
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
-import io.coordkit.jdbc.internal.EmbeddedFiles;
+import io.coordkit.jdbc.internal.source.EmbeddedFiles;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaSession;

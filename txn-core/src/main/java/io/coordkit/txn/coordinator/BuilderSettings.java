@@ -9,7 +9,7 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.Peer;
-import io.coordkit.jdbc.internal.DatabaseSetting;
+import io.coordkit.jdbc.internal.source.DatabaseSetting;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.coordinator.internal.CoordinatorThreads;

@@ -5,7 +5,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
-import io.coordkit.jdbc.internal.ServiceClaims;
+import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import java.sql.SQLException;
 
 /** The tables of an outbox and its inboxes. */

@@ -7,12 +7,13 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
+import io.coordkit.jdbc.internal.claims.ServiceClaims;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
@@ -174,7 +175,7 @@ public final class SqlOutbox {
                 MessageSequence.require(session, ensured);
                 return ensured;
             });
-            SqlExecutor executor = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
+            SqlExecutor executor = client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
             Optional<ShareLimit> chosen = concurrency;
             SenderParts parts = new SenderParts(
                     new MessageClaims(executor, OutboxSql.of(tables), lease),
@@ -229,7 +230,7 @@ public final class SqlOutbox {
             SqlClient client = new SqlClient(source, DATABASE);
             OutboxTables tables = client.inspect(schema, OutboxTables::ensure);
             return new SqlOutboxAdmin(
-                    client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE), tables, () -> {});
+                    client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE), tables, () -> {});
         }
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.jdbc.internal.SqlClient;
-import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.outbox.Outbox;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -114,7 +114,7 @@ class MessageClaimsTest extends Deliveries {
     private MessageClaims startProcess() {
         SqlClient client = new SqlClient(pool, "The database of the outbox");
         OutboxSql sql = OutboxSql.of(client.start(Optional.empty(), OutboxTables::ensure));
-        return new MessageClaims(client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE), sql, HOUR);
+        return new MessageClaims(client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE), sql, HOUR);
     }
 
     private void claimAndExpire(long claim) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.ConfigurationException;
-import io.coordkit.jdbc.internal.ServiceClaims;
-import io.coordkit.jdbc.internal.ServiceClaims.Others;
+import io.coordkit.jdbc.internal.claims.ServiceClaims;
+import io.coordkit.jdbc.internal.claims.ServiceClaims.Others;
 import io.coordkit.outbox.Outbox;
 import java.time.Duration;
 import java.util.ArrayDeque;

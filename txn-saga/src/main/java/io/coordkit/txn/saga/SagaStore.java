@@ -8,12 +8,13 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
-import io.coordkit.jdbc.internal.ServiceClaims;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.SqlSession;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.claims.ServiceClaims;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,7 +48,7 @@ record SagaStore(
             SagaTable rows = new SagaTable(sql, sagas);
             return new SagaStore(
                     client,
-                    client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE),
+                    client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE),
                     sql.dialect(),
                     rows,
                     new SagaQueues(sql.dialect(), sagas),

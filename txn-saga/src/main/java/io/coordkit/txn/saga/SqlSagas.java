@@ -5,7 +5,7 @@ import io.coordkit.config.internal.SagaSetting;
 import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
-import io.coordkit.jdbc.internal.ServiceClaims;
+import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaEvent;

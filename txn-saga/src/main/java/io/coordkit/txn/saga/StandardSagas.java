@@ -3,7 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
-import io.coordkit.jdbc.internal.ServiceClaims;
+import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;

@@ -9,7 +9,8 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.core.internal.ParticipantTraces;
@@ -195,7 +196,7 @@ public final class GuardedParticipantBuilder<P> {
                     + " but not both");
         }
         SqlClient client = new SqlClient(dataSource, "The participant's database", context);
-        SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
+        SqlExecutor database = client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
         Optional<ShareLimit> chosen = threads;
         Supplier<ShareLimit> limit = () -> chosen.orElseGet(() -> opener.runsInTransaction()
                 ? ParticipantWorkers.limitOn(database.budget())

@@ -3,7 +3,8 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.BranchAdmin;
@@ -38,7 +39,7 @@ final class OutsideBranches implements ParticipantBranches {
             StepCodecs<Q, R> codecs,
             KeyGuarantee guarantee) {
         TccGuardColumns layout = found.layout();
-        database = runtime.client().sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
+        database = runtime.client().sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
         repeats = new RepeatedEnds(runtime, rows, layout, found.closes());

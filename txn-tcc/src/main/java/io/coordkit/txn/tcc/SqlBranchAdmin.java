@@ -7,7 +7,8 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Payload;
@@ -70,7 +71,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
         SqlClient client = new SqlClient(source, "The participants' database");
         return client.inspect(schema, (sql, tables) -> {
             RowTransactions rows = new RowTransactions(
-                    client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE),
+                    client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE),
                     new BranchTurns(sql.dialect()));
             List<BranchAdmin> admins = new ArrayList<>();
             for (String name : List.of(TccGuardTable.NAME, OutsideTable.NAME)) {

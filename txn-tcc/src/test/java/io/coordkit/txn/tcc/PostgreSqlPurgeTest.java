@@ -9,7 +9,8 @@ import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Connection;
@@ -81,7 +82,7 @@ class PostgreSqlPurgeTest {
         AtomicLong slow = new AtomicLong();
         SqlClient client = new SqlClient(source, "The participant's database");
         var unused = client.start(Optional.empty(), (session, tables) -> true);
-        SqlExecutor database = client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE);
+        SqlExecutor database = client.sqlExecutor(ConnectionUse.USER_CODE, StatementTimeouts.MINUTE);
         ReservationSweeper sweeper = new ReservationSweeper(
                 database,
                 table,

@@ -12,6 +12,18 @@ import io.coordkit.jdbc.internal.choice.Choice;
 import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.pool.KnownPool;
+import io.coordkit.jdbc.internal.pool.NoConnectionException;
+import io.coordkit.jdbc.internal.pool.PoolAccount;
+import io.coordkit.jdbc.internal.pool.RawConnection;
+import io.coordkit.jdbc.internal.pool.SpareConnection;
+import io.coordkit.jdbc.internal.pool.SpareConnections;
+import io.coordkit.jdbc.internal.pool.SpareKeeper;
+import io.coordkit.jdbc.internal.pool.UnseenJta;
+import io.coordkit.jdbc.internal.source.OwnSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
+import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -32,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Borrows the connections of one client, and gives them back. {@link ConnectionRule} says on which thread. On a caller's
  * thread, a data source could return the connection of the caller's transaction, or of its tenant. Thread-safe.
  */
-final class ConnectionBorrower {
+public final class ConnectionBorrower {
     private static final int BORROWERS = 32;
     private static final Duration IDLE = Duration.ofSeconds(1);
 
@@ -64,9 +76,9 @@ final class ConnectionBorrower {
         this.setSize = context.poolSize();
     }
 
-    /** See {@link PartContext#kit}. */
-    Object kit() {
-        return kit;
+    /** See {@link SpareConnections#join}. */
+    Optional<SpareConnections.Share> joinSpare(KnownPool pool, ConnectionUse use) {
+        return SpareConnections.join(source, kit, threads, pool, use);
     }
 
     /** The spare connection for statements that another client keeps, if this one may use it too. */
@@ -82,7 +94,7 @@ final class ConnectionBorrower {
         return keeper.spare();
     }
 
-    DataSource source() {
+    public DataSource source() {
         return source;
     }
 
@@ -111,7 +123,7 @@ final class ConnectionBorrower {
         return framework().isEmpty() && knownPool().filter(KnownPool::joinsJta).isPresent();
     }
 
-    Threads threads() {
+    public Threads threads() {
         return threads;
     }
 
@@ -123,8 +135,8 @@ final class ConnectionBorrower {
     }
 
     /** The application's pool; empty if it is unknown, or before the first connection. */
-    Optional<KnownPool> knownPool() {
-        return account.map(known -> known.pool);
+    public Optional<KnownPool> knownPool() {
+        return account.map(PoolAccount::pool);
     }
 
     /** What is known about the data source, its load and this thread. */
@@ -146,7 +158,7 @@ final class ConnectionBorrower {
                 || knownPool().filter(pool -> pool.isExactly(source)).isPresent();
     }
 
-    StatementWatchdog watchdog() {
+    public StatementWatchdog watchdog() {
         return watchdog;
     }
 
@@ -161,11 +173,11 @@ final class ConnectionBorrower {
      * @throws NoConnectionException if the data source gives none
      */
     SqlSession open(Choice choice, @Nullable SpareConnection spare, StatementTimeouts limits) throws SQLException {
-        ConnectionLoan borrowed = switch (choice) {
+        RawConnection borrowed = switch (choice) {
             case POOL_DIRECTLY -> fromSource();
             case POOL_BY_OTHER_THREAD -> byOtherThread(spare, false);
             case SPARE_FIRST -> {
-                ConnectionLoan free = spare == null ? null : spare.take();
+                RawConnection free = spare == null ? null : spare.take();
                 yield free == null ? byOtherThread(spare, true) : free;
             }
             case PREPARED_OR_JOINED -> {
@@ -180,22 +192,22 @@ final class ConnectionBorrower {
     /** Tells the budget that steps cannot use the spare connection. */
     private void noteHookedStep() {
         if (HookRunner.isInHook()) {
-            account.ifPresent(known -> known.hasHookedSteps = true);
+            account.ifPresent(PoolAccount::noteHookedStep);
         }
     }
 
     /** Limits the statements on a connection that a framework has borrowed. */
-    AdoptedConnection adopt(Connection connection, StatementTimeouts limits) throws SQLException {
+    ManagerConnection adopt(Connection connection, SqlExecutor executor) throws SQLException {
         noteHookedStep();
         StatementSetting freshReads = Objects.requireNonNull(traits).freshReads();
-        return AdoptedConnection.of(connection, Objects.requireNonNull(dialect), freshReads, limits, watchdog);
+        return ManagerConnection.of(connection, Objects.requireNonNull(dialect), freshReads, executor);
     }
 
-    SqlSession prepare(ConnectionLoan borrowed, StatementTimeouts limits) throws SQLException {
+    public SqlSession prepare(RawConnection borrowed, StatementTimeouts limits) throws SQLException {
         ConnectionState state = new ConnectionState(borrowed, limits);
         try {
             boolean isFirst = dialect == null;
-            if (hasUnseenJta() && !account.orElseThrow().hasWarnedOfJta.getAndSet(true)) {
+            if (hasUnseenJta() && account.orElseThrow().takeJtaWarning()) {
                 log.warn(UnseenJta.WARNING);
             }
             Dialect known = dialect(borrowed);
@@ -220,7 +232,7 @@ final class ConnectionBorrower {
         }
     }
 
-    private Dialect dialect(ConnectionLoan first) throws SQLException {
+    private Dialect dialect(RawConnection first) throws SQLException {
         Dialect known = dialect;
         if (known == null) {
             known = Dialect.of(first.connection());
@@ -229,7 +241,7 @@ final class ConnectionBorrower {
         return known;
     }
 
-    private ServerTraits traits(ConnectionLoan first, Dialect ofServer) throws SQLException {
+    private ServerTraits traits(RawConnection first, Dialect ofServer) throws SQLException {
         ServerTraits known = traits;
         if (known == null) {
             known = ofServer.traits(new Statements(first.connection(), ofServer));
@@ -238,8 +250,8 @@ final class ConnectionBorrower {
         return known;
     }
 
-    private ConnectionLoan byOtherThread(@Nullable SpareConnection spare, boolean spareFirst) throws SQLException {
-        CompletableFuture<ConnectionLoan> first = new CompletableFuture<>();
+    private RawConnection byOtherThread(@Nullable SpareConnection spare, boolean spareFirst) throws SQLException {
+        CompletableFuture<RawConnection> first = new CompletableFuture<>();
         Runnable borrower = () -> borrowFor(first);
         borrowers.execute(borrower);
         try {
@@ -252,7 +264,7 @@ final class ConnectionBorrower {
         }
     }
 
-    private static boolean isDoneSoon(CompletableFuture<ConnectionLoan> first) {
+    private static boolean isDoneSoon(CompletableFuture<RawConnection> first) {
         try {
             Uninterruptibly.get(first, POOL_FIRST);
         } catch (ExecutionException | TimeoutException e) {
@@ -261,10 +273,10 @@ final class ConnectionBorrower {
         return first.isDone();
     }
 
-    ConnectionLoan fromSource() throws NoConnectionException {
-        ConnectionLoan borrowed;
+    public RawConnection fromSource() throws NoConnectionException {
+        RawConnection borrowed;
         try {
-            borrowed = ConnectionLoan.from(source);
+            borrowed = RawConnection.from(source);
         } catch (SQLException | RuntimeException e) { // pools throw both
             throw new NoConnectionException(e);
         }
@@ -275,10 +287,10 @@ final class ConnectionBorrower {
         return borrowed;
     }
 
-    private void borrowFor(CompletableFuture<ConnectionLoan> first) {
+    private void borrowFor(CompletableFuture<RawConnection> first) {
         try {
             if (!first.isDone()) {
-                ConnectionLoan borrowed = fromSource();
+                RawConnection borrowed = fromSource();
                 if (!first.complete(borrowed)) {
                     borrowed.close();
                 }
@@ -288,7 +300,7 @@ final class ConnectionBorrower {
         }
     }
 
-    private static ConnectionLoan await(CompletableFuture<ConnectionLoan> first) throws NoConnectionException {
+    private static RawConnection await(CompletableFuture<RawConnection> first) throws NoConnectionException {
         while (true) {
             try {
                 return Uninterruptibly.get(first, DESPITE_INTERRUPT);
@@ -305,7 +317,7 @@ final class ConnectionBorrower {
 
     /** @param keeper gets a good connection of the pool, if it wants one */
     void giveBack(
-            SqlSession session, ConnectionLoan borrowed, SqlSession.Health health, @Nullable SpareConnection keeper) {
+            SqlSession session, RawConnection borrowed, SqlSession.Health health, @Nullable SpareConnection keeper) {
         watchdog.forget(session);
         if (health != SqlSession.Health.GOOD) {
             drop(borrowed, health);
@@ -322,7 +334,7 @@ final class ConnectionBorrower {
      * A write can be refused because the last user has left the connection read-only, or because its server is no longer
      * the primary. The first case is ruled out before connections are closed.
      */
-    private void drop(ConnectionLoan borrowed, SqlSession.Health health) {
+    private void drop(RawConnection borrowed, SqlSession.Health health) {
         boolean isBroken = health == SqlSession.Health.BROKEN;
         try {
             if (source instanceof OwnSource own) {

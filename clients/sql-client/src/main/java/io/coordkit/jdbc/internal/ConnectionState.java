@@ -2,6 +2,8 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;
+import io.coordkit.jdbc.internal.pool.RawConnection;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -26,7 +28,7 @@ final class ConnectionState {
     private ServerTraits traits = ServerTraits.ORDINARY;
     private boolean allowsOwnWrites;
 
-    ConnectionState(ConnectionLoan borrowed, StatementTimeouts limits) {
+    ConnectionState(RawConnection borrowed, StatementTimeouts limits) {
         this.connection = borrowed.connection();
         this.timeoutBefore = borrowed.networkTimeout();
         this.timeout = limits.millis(timeoutBefore);

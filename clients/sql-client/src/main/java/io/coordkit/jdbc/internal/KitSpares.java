@@ -2,6 +2,10 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.pool.KnownPool;
+import io.coordkit.jdbc.internal.pool.SpareConnections;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -36,11 +40,10 @@ public final class KitSpares implements PoolReserve {
     private static List<SpareConnections.Share> join(ConnectionBorrower client, PartContext context) {
         List<SpareConnections.Share> kept = new ArrayList<>();
         KnownPool.started(client.source(), context.poolSize()).ifPresent(pool -> {
-            SpareConnections.join(client, pool, SqlExecutor.Use.STATEMENTS).ifPresent(kept::add);
+            client.joinSpare(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
             // On a smaller pool, only parts that run the application's code take this one. JTA cannot use it.
-            if (client.framework().isEmpty()
-                    && SpareConnections.mostOf(pool.size()) >= SqlExecutor.Use.values().length) {
-                SpareConnections.join(client, pool, SqlExecutor.Use.USER_CODE).ifPresent(kept::add);
+            if (client.framework().isEmpty() && SpareConnections.mostOf(pool.size()) >= ConnectionUse.values().length) {
+                client.joinSpare(pool, ConnectionUse.USER_CODE).ifPresent(kept::add);
             }
             if (pool.joinsJta()) {
                 readSearchPath(client, context);
@@ -52,7 +55,7 @@ public final class KitSpares implements PoolReserve {
     /** Quarkus leaves the schemas of tenants on such a pool's connections, so the first use of a part would be too late. */
     private static void readSearchPath(ConnectionBorrower client, PartContext context) {
         try {
-            new SqlExecutor(client, "The database", SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+            new SqlExecutor(client, "The database", ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session -> context.searchPath(client.source(), session));
         } catch (SQLException | RuntimeException e) { // the first part that needs the database reports this
             LoggerFactory.getLogger(KitSpares.class).debug("The kit starts without knowing its schema", e);

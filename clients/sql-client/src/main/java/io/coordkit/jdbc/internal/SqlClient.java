@@ -13,6 +13,12 @@ import io.coordkit.jdbc.internal.choice.Choice;
 import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.pool.KnownPool;
+import io.coordkit.jdbc.internal.pool.NoConnectionException;
+import io.coordkit.jdbc.internal.source.EmbeddedFiles;
+import io.coordkit.jdbc.internal.source.OwnSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -47,7 +53,7 @@ public final class SqlClient {
     /**
      * Does not connect yet.
      *
-     * @param source the application's, an {@link OwnPool} or a {@link UrlSource}; this client never closes it
+     * @param source the application's, an {@code OwnPool} or a {@code UrlSource}; this client never closes it
      * @param database the beginning of messages, for example {@code The database of the transaction log}
      */
     public SqlClient(DataSource source, String database) {
@@ -60,7 +66,7 @@ public final class SqlClient {
         this.connections = new ConnectionBorrower(source, context);
         this.database = database;
         this.part = context.orNamed(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
-        this.sameDatabase = new SameDatabase(sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE));
+        this.sameDatabase = new SameDatabase(sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE));
     }
 
     /** Finds, creates or checks a part's tables. It may run several times. */
@@ -80,7 +86,7 @@ public final class SqlClient {
         try {
             return AT_START.run(attempt -> {
                 Runnable resume = connections.pause();
-                try (SqlSession session = sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+                try (SqlSession session = sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                         .holdBriefly()) {
                     return start(session, schema, start);
                 } finally {
@@ -98,7 +104,7 @@ public final class SqlClient {
     public <T> T inspect(Optional<String> schema, Start<T> start) {
 
         try {
-            return AT_START.run(attempt -> sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+            return AT_START.run(attempt -> sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session ->
                             start.run(session, TableCatalog.of(session, schema).inspected(part.isCheck()))));
         } catch (SQLException e) {
@@ -181,7 +187,7 @@ public final class SqlClient {
     }
 
     /** Returns a new executor. It has no spare connection until {@link SqlExecutor#reserve}. */
-    public SqlExecutor sqlExecutor(SqlExecutor.Use use, StatementTimeouts limits) {
+    public SqlExecutor sqlExecutor(ConnectionUse use, StatementTimeouts limits) {
         return new SqlExecutor(connections, database, use, limits);
     }
 

@@ -4,14 +4,18 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.ConnectionBudget;
-import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.choice.Choice;
 import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.pool.KnownPool;
+import io.coordkit.jdbc.internal.pool.PoolAccount;
+import io.coordkit.jdbc.internal.pool.SpareConnection;
+import io.coordkit.jdbc.internal.source.OwnSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -37,45 +41,29 @@ public final class SqlExecutor {
     private static final StatementTimeouts FIRST_ATTEMPT = StatementTimeouts.atMost(Duration.ofSeconds(5));
     private static final Logger log = LoggerFactory.getLogger(SqlExecutor.class);
 
-    /** The kind of work. Each kind has its own spare connection, so that it never waits for another kind. */
-    public enum Use {
-        /** Coordkit's own statements, which are short. */
-        STATEMENTS,
-        /** Transactions with the application's code, which may take long and may call Coordkit itself. */
-        USER_CODE,
-        /**
-         * Renewals of locks. No other client shares their connection. They also keep one of a pool that is small or
-         * unknown: that of their last call, or one that {@link #keep} offers.
-         */
-        RENEWALS
-    }
-
     /** Work on one connection. It may run several times. */
     @FunctionalInterface
     public interface Work<T> {
         T run(SqlSession session) throws SQLException;
     }
 
-    /** @param isExchanged whether a {@link SpareKeeper} fills the place */
+    /** @param isExchanged whether a {@code SpareKeeper} fills the place */
     private record Reserved(SpareConnection spare, Runnable release, boolean isExchanged) {}
-
-    /** Limits the warnings of {@link CallerConnections}. */
-    final Throttle unpreparedWarnings = new Throttle(Duration.ofHours(1), System::nanoTime);
 
     private final ConnectionBorrower connections;
     private final String database;
-    private final Use use;
+    private final ConnectionUse use;
     private final StatementTimeouts limits;
     private final AtomicReference<@Nullable Reserved> reserved;
 
-    SqlExecutor(ConnectionBorrower connections, String database, Use use, StatementTimeouts limits) {
+    SqlExecutor(ConnectionBorrower connections, String database, ConnectionUse use, StatementTimeouts limits) {
         this(connections, database, use, limits, new AtomicReference<>());
     }
 
     private SqlExecutor(
             ConnectionBorrower connections,
             String database,
-            Use use,
+            ConnectionUse use,
             StatementTimeouts limits,
             AtomicReference<@Nullable Reserved> reserved) {
         this.reserved = reserved;
@@ -141,7 +129,7 @@ public final class SqlExecutor {
         return once(this::open, work);
     }
 
-    <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
+    public <T> T once(Statements.Call<SqlSession> opener, Work<T> work) throws SQLException {
         return SqlRetryPolicy.AFTER_READ_ONLY.run(attempt -> {
             Runnable resume = connections.pause();
             try (SqlSession session = opener.run()) {
@@ -152,17 +140,20 @@ public final class SqlExecutor {
         });
     }
 
-    /** Returns the connections for one call that runs on this thread, and may wait for the database that long. */
-    public CallerConnections forCaller(ApplicationFramework.Suspension caller, boolean hasHook, Duration limit) {
-        return new CallerConnections(this, connections, limits, caller, hasHook, limit);
+    public ConnectionBorrower connections() {
+        return connections;
+    }
+
+    public StatementTimeouts limits() {
+        return limits;
     }
 
     /** Applies this executor's limits to a connection that a framework has borrowed. */
-    public AdoptedConnection adopt(Connection connection) throws SQLException {
-        return connections.adopt(connection, limits);
+    public ManagerConnection adopt(Connection connection) throws SQLException {
+        return connections.adopt(connection, this);
     }
 
-    static <T> T run(SqlSession session, Work<T> work) throws SQLException {
+    public static <T> T run(SqlSession session, Work<T> work) throws SQLException {
         try {
             return work.run(session);
         } catch (SQLException | RuntimeException e) {
@@ -172,22 +163,22 @@ public final class SqlExecutor {
     }
 
     /** What is known about a call of this executor on this thread. */
-    Facts facts() {
+    public Facts facts() {
         SpareConnection spare = spare();
         return connections
                 .facts()
                 .and(Fact.SPARE_RESERVED, spare != null)
                 .and(Fact.SPARE_CONNECTED, spare != null && spare.hasConnection())
-                .and(Fact.RENEWAL, use == Use.RENEWALS && Objects.equals(spare, ownSpare()))
-                .and(Fact.BEYOND_BUDGET, use == Use.USER_CODE && BudgetPlace.isCurrentBeyondLimit());
+                .and(Fact.RENEWAL, use == ConnectionUse.RENEWALS && Objects.equals(spare, ownSpare()))
+                .and(Fact.BEYOND_BUDGET, use == ConnectionUse.USER_CODE && BudgetPlace.isCurrentBeyondLimit());
     }
 
     /** Borrows a connection that belongs to no caller. */
-    SqlSession open() throws SQLException {
+    public SqlSession open() throws SQLException {
         return open(ConnectionRule.choose(facts()));
     }
 
-    SqlSession open(Choice choice) throws SQLException {
+    public SqlSession open(Choice choice) throws SQLException {
         SqlSession session = connections.open(choice, spare(), limits);
         keep(session);
         return session;
@@ -196,7 +187,8 @@ public final class SqlExecutor {
     /** A part that opens while callers hold the pool has no spare connection yet, and uses that of another part. */
     private @Nullable SpareConnection spare() {
         SpareConnection own = ownSpare();
-        boolean lacksSpare = use == Use.RENEWALS ? !isIndependent() : use == Use.STATEMENTS && own == null;
+        boolean lacksSpare =
+                use == ConnectionUse.RENEWALS ? !isIndependent() : use == ConnectionUse.STATEMENTS && own == null;
         SpareConnection other = lacksSpare ? connections.spareOfOthers() : null;
         return other == null ? own : other;
     }
@@ -247,7 +239,7 @@ public final class SqlExecutor {
 
     /** The budget that all parts on the application's pool share. Call this after {@link SqlClient#start}. */
     public ConnectionBudget budget() {
-        return connections.account().map(account -> account.budget).orElse(ConnectionBudget.NONE);
+        return connections.account().map(PoolAccount::budget).orElse(ConnectionBudget.NONE);
     }
 
     /** The number of connections that are borrowed from the application's pool; 0 if that is unknown. */
@@ -285,15 +277,14 @@ public final class SqlExecutor {
     }
 
     private Optional<Reserved> join(KnownPool pool) {
-        return SpareConnections.join(connections, pool, use)
-                .map(share -> new Reserved(share.spare(), share.release(), true));
+        return connections.joinSpare(pool, use).map(share -> new Reserved(share.spare(), share.release(), true));
     }
 
     private Optional<Reserved> withoutKeeper() {
-        if (use == Use.RENEWALS) {
+        if (use == ConnectionUse.RENEWALS) {
             SpareConnection own = new SpareConnection();
             AtomicInteger kept =
-                    connections.account().map(account -> account.keptByRenewals).orElseGet(AtomicInteger::new);
+                    connections.account().map(PoolAccount::keptByRenewals).orElseGet(AtomicInteger::new);
             kept.incrementAndGet();
             Runnable release = () -> {
                 kept.decrementAndGet();

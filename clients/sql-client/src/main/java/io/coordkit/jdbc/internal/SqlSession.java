@@ -3,6 +3,9 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
+import io.coordkit.jdbc.internal.pool.RawConnection;
+import io.coordkit.jdbc.internal.pool.SpareConnection;
+import io.coordkit.jdbc.internal.timeout.LimitedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -13,14 +16,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One use of a borrowed connection. Outside of {@link #inTransaction}, each statement commits by itself. Statements and
- * commits that run through this class have a time limit on the server; see {@link StatementTimeouts}. Those that run
+ * commits that run through this class have a time limit on the server; see {@code StatementTimeouts}. Those that run
  * directly on {@link #connection} only have the limit for the answer. Not thread-safe.
  */
 public final class SqlSession extends LimitedStatements implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlSession.class);
 
     private final ConnectionBorrower owner;
-    private final ConnectionLoan borrowed;
+    private final RawConnection borrowed;
     private final ConnectionState state;
 
     private Health health = Health.GOOD;
@@ -40,7 +43,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         BROKEN
     }
 
-    SqlSession(ConnectionBorrower owner, ConnectionLoan borrowed, ConnectionState state, Dialect dialect) {
+    SqlSession(ConnectionBorrower owner, RawConnection borrowed, ConnectionState state, Dialect dialect) {
         super(borrowed.connection(), dialect, state.answerLimit());
         this.owner = owner;
         this.borrowed = borrowed;
@@ -152,7 +155,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     }
 
     @Override
-    boolean isSetBySource() {
+    protected boolean isSetBySource() {
         return borrowed.networkTimeout() != 0;
     }
 
@@ -166,7 +169,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     }
 
     /** Makes the connection go to its pool when the session ends, also if it is a spare one. */
-    void returnToPool() {
+    public void returnToPool() {
         returnsToPool = true;
     }
 

@@ -3,6 +3,9 @@ package io.coordkit.jdbc.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.OwnPool;
+import io.coordkit.jdbc.internal.source.UrlSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,6 +3,9 @@ package io.coordkit.jdbc.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.OwnPool;
+import io.coordkit.jdbc.internal.source.UrlSource;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.TcpProxy;

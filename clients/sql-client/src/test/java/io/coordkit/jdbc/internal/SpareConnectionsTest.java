@@ -7,6 +7,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.pool.DriverConnection;
+import io.coordkit.jdbc.internal.pool.RawConnection;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.testkit.Patiently;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,7 +54,7 @@ class SpareConnectionsTest {
         return resource;
     }
 
-    private SqlExecutor reserved(DataSource pool, SqlExecutor.Use use) {
+    private SqlExecutor reserved(DataSource pool, ConnectionUse use) {
         SqlExecutor executor = executor(pool, use, StatementTimeouts.MINUTE);
         opened.add(executor::release);
         return executor;
@@ -99,7 +103,7 @@ class SpareConnectionsTest {
     void exhaustedPool_stillServesEveryCall(String product) throws Exception {
         TestDatabase database = TestDatabase.of(Kind.H2);
         DataSource pool = pool(product, database, 8);
-        SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor executor = reserved(pool, ConnectionUse.STATEMENTS);
         hold(pool, 7);
 
         assertWritesArrive(executor, 50);
@@ -123,7 +127,7 @@ class SpareConnectionsTest {
         });
         pool.setJdbcUrl(TestDatabase.of(Kind.H2).url());
         pool.setMaximumPoolSize(5);
-        SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor executor = reserved(pool, ConnectionUse.STATEMENTS);
 
         burst.set(true);
 
@@ -134,8 +138,8 @@ class SpareConnectionsTest {
     void agroal_getsTheSameBudgetAsHikari_andShowsItsLoad() throws SQLException {
         TestDatabase database = TestDatabase.of(Kind.H2);
         DataSource pool = pool("Agroal with metrics", database, 10);
-        SqlExecutor agroal = reserved(pool, SqlExecutor.Use.STATEMENTS);
-        SqlExecutor hikari = reserved(pool("HikariCP", database, 10), SqlExecutor.Use.STATEMENTS);
+        SqlExecutor agroal = reserved(pool, ConnectionUse.STATEMENTS);
+        SqlExecutor hikari = reserved(pool("HikariCP", database, 10), ConnectionUse.STATEMENTS);
 
         assertThat(agroal.budget().limits()).isEqualTo(hikari.budget().limits());
         assertThat(agroal.longestHold()).hasSeconds(20);
@@ -147,7 +151,7 @@ class SpareConnectionsTest {
     @Test
     void abortOnAgroal_endsTheConnection_andFreesItsPlace() throws SQLException {
         DataSource pool = pool("Agroal", TestDatabase.of(Kind.POSTGRESQL), 1);
-        ConnectionLoan loan = ConnectionLoan.from(pool);
+        RawConnection loan = RawConnection.from(pool);
         Connection ofDriver = loan.connection().unwrap(Connection.class);
 
         loan.abort();
@@ -181,7 +185,7 @@ class SpareConnectionsTest {
         };
 
         Thread.currentThread().interrupt();
-        new ConnectionLoan(ofPool, null, 0).giveBack();
+        new RawConnection(ofPool, null, 0).giveBack();
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(seenByPool).containsExactly(false);
@@ -190,7 +194,7 @@ class SpareConnectionsTest {
     @Test
     void closedPool_endsTheKeeper_alsoWithoutARelease() throws SQLException {
         var pool = TestDatabase.of(Kind.H2).tomcat(8);
-        SqlExecutor executor = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor executor = reserved(pool, ConnectionUse.STATEMENTS);
         assertThat(executor.isIndependent()).isTrue();
 
         pool.close();
@@ -201,8 +205,8 @@ class SpareConnectionsTest {
     @Test
     void applicationsCodeOnItsSpareConnection_canCallCoordkit() throws Exception {
         HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(10));
-        SqlExecutor statements = reserved(pool, SqlExecutor.Use.STATEMENTS);
-        SqlExecutor steps = reserved(pool, SqlExecutor.Use.USER_CODE);
+        SqlExecutor statements = reserved(pool, ConnectionUse.STATEMENTS);
+        SqlExecutor steps = reserved(pool, ConnectionUse.USER_CODE);
         hold(pool, 8);
 
         assertThat(steps.<Integer>call(SqlRetryPolicy.NEVER, step -> statements.call(SqlRetryPolicy.NEVER, WRITE)))
@@ -214,7 +218,7 @@ class SpareConnectionsTest {
     void allClientsTogether_leaveHalfOfThePool_andAtLeastFour(int size, int kept) throws SQLException {
         HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(size));
 
-        List<SqlExecutor> executors = Stream.generate(() -> reserved(pool, SqlExecutor.Use.RENEWALS))
+        List<SqlExecutor> executors = Stream.generate(() -> reserved(pool, ConnectionUse.RENEWALS))
                 .limit(7)
                 .toList();
 
@@ -224,8 +228,8 @@ class SpareConnectionsTest {
     @Test
     void clientsOnOnePool_shareOneConnection_untilTheLastHasLeft() throws Exception {
         HikariDataSource pool = closeLater(TestDatabase.of(Kind.H2).hikari(5));
-        SqlExecutor first = reserved(pool, SqlExecutor.Use.STATEMENTS);
-        SqlExecutor second = reserved(pool, SqlExecutor.Use.STATEMENTS);
+        SqlExecutor first = reserved(pool, ConnectionUse.STATEMENTS);
+        SqlExecutor second = reserved(pool, ConnectionUse.STATEMENTS);
         hold(pool, 4);
 
         first.release();
@@ -243,7 +247,7 @@ class SpareConnectionsTest {
     void spareConnection_isExchanged() throws Exception {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
         HikariDataSource pool = closeLater(database.hikari(5));
-        reserved(pool, SqlExecutor.Use.STATEMENTS);
+        reserved(pool, ConnectionUse.STATEMENTS);
         long newest = database.number("SELECT " + startedAt("max"));
 
         pool.getHikariPoolMXBean().softEvictConnections();
@@ -263,8 +267,8 @@ class SpareConnectionsTest {
     void renewalsOnASmallPool_keepTheOfferedConnection_andReplaceItIfTheServerHasClosedIt() throws Exception {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
         HikariDataSource pool = closeLater(database.hikari(2));
-        SqlExecutor renewals = reserved(pool, SqlExecutor.Use.RENEWALS);
-        reserved(pool, SqlExecutor.Use.STATEMENTS).once(session -> {
+        SqlExecutor renewals = reserved(pool, ConnectionUse.RENEWALS);
+        reserved(pool, ConnectionUse.STATEMENTS).once(session -> {
             renewals.keep(session);
             session.execute("SET idle_session_timeout = '1s'; SET application_name = 'kept'");
             return true;
@@ -292,7 +296,7 @@ class SpareConnectionsTest {
     void keptConnectionThatDiedOverNight_isLentToNobody(String product, Kind kind, boolean released) throws Exception {
         TestDatabase database = TestDatabase.of(kind);
         DataSource pool = pool(product, database, 1);
-        SqlExecutor renewals = reserved(pool, SqlExecutor.Use.RENEWALS);
+        SqlExecutor renewals = reserved(pool, ConnectionUse.RENEWALS);
         boolean isMariaDb = kind == Kind.MARIADB;
         long kept = renewals.once(sql ->
                 sql.one(row -> row.getLong(1), isMariaDb ? "SELECT CONNECTION_ID()" : "SELECT pg_backend_pid()"));

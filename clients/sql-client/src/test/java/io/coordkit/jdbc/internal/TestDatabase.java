@@ -2,6 +2,8 @@ package io.coordkit.jdbc.internal;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -36,7 +38,7 @@ record TestDatabase(String url) {
     }
 
     /** Starts a client, and returns an executor that has asked for a spare connection. */
-    static SqlExecutor executor(DataSource source, SqlExecutor.Use use, StatementTimeouts limits) {
+    static SqlExecutor executor(DataSource source, ConnectionUse use, StatementTimeouts limits) {
         SqlClient client = new SqlClient(source, "The database");
         client.start(Optional.empty(), (session, tables) -> tables.find(session, "t"));
         SqlExecutor executor = client.sqlExecutor(use, limits);
@@ -45,7 +47,7 @@ record TestDatabase(String url) {
     }
 
     static SqlExecutor executor(DataSource source) {
-        return executor(source, SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
+        return executor(source, ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
     }
 
     Connection connect() throws SQLException {

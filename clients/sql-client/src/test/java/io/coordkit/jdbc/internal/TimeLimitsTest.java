@@ -9,6 +9,8 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.testkit.Patiently;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,7 +41,7 @@ class TimeLimitsTest {
         try (HikariDataSource pool = database.hikari(2);
                 Connection operator = lockingTheRow(database)) {
             SqlExecutor executor =
-                    executor(pool, SqlExecutor.Use.STATEMENTS, StatementTimeouts.atMost(Duration.ofSeconds(5)));
+                    executor(pool, ConnectionUse.STATEMENTS, StatementTimeouts.atMost(Duration.ofSeconds(5)));
 
             assertThatThrownBy(() -> executor.call(SqlRetryPolicy.NEVER, sql -> sql.update(WRITE, 1)))
                     .isInstanceOf(BackendUnreachableException.class)
@@ -56,7 +58,7 @@ class TimeLimitsTest {
     void queryTimeoutOfTheApplication_replacesTheDefaultLimit_forItsStatement() throws SQLException {
         try (HikariDataSource pool = TestDatabase.of(Kind.POSTGRESQL).hikari(1)) {
             SqlExecutor executor =
-                    executor(pool, SqlExecutor.Use.USER_CODE, StatementTimeouts.unlessSet(Duration.ofSeconds(2)));
+                    executor(pool, ConnectionUse.USER_CODE, StatementTimeouts.unlessSet(Duration.ofSeconds(2)));
 
             int limitAfterwards = executor.once(session -> {
                 try (Statement slow = session.connection().createStatement()) {

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.EmbeddedFiles;
+import io.coordkit.jdbc.internal.source.UrlSource;
 import io.coordkit.sql.DatabaseKind;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -5,12 +5,13 @@ import io.coordkit.config.Settings;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
-import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
-import io.coordkit.jdbc.internal.StatementTimeouts;
-import io.coordkit.jdbc.internal.UrlSource;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.UrlSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -54,7 +55,7 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
 
     /** Returns the executor for the calls after the start. Checks first that the table has outlived its connection. */
     SqlExecutor executor(SqlClient client, QualifiedTable table) {
-        SqlExecutor executor = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.unlessSet(ANSWER));
+        SqlExecutor executor = client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.unlessSet(ANSWER));
         if (ifVanished.isPresent()
                 && executor.call(SqlRetryPolicy.NEVER, sql -> sql.dialect().columns(sql, table))
                         .isEmpty()) {

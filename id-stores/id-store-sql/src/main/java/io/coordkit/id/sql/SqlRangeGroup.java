@@ -12,7 +12,7 @@ import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.sql.RangeNumbering.Shared;
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

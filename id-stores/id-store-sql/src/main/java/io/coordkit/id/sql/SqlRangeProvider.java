@@ -5,7 +5,7 @@ import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.spi.RangeAllocatorProvider;
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -4,7 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.spi.WorkerLeaseProvider;
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;

@@ -8,11 +8,12 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
-import io.coordkit.jdbc.internal.DriverLogin;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
-import io.coordkit.jdbc.internal.UrlSource;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.UrlSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.sql.JdbcUrl;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,7 +101,7 @@ public final class SqlWorkerLeases {
         StatementTimeouts brief = StatementTimeouts.unlessSet(RENEWAL_LIMIT);
         SqlExecutor renewals = forRenewals == database.source()
                 ? executor.with(brief)
-                : new SqlClient(forRenewals, name).sqlExecutor(SqlExecutor.Use.STATEMENTS, brief);
+                : new SqlClient(forRenewals, name).sqlExecutor(ConnectionUse.STATEMENTS, brief);
         return new WorkerTable(executor, renewals, table);
     }
 }

@@ -2,9 +2,9 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.AdoptedConnection;
-import io.coordkit.jdbc.internal.LimitedStatements;
+import io.coordkit.jdbc.internal.ManagerConnection;
 import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.timeout.LimitedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -49,7 +49,7 @@ public final class LocalTransaction {
     }
 
     /**
-     * @param sql a {@link SqlSession}, an {@link AdoptedConnection}, or plain statements in the caller's own
+     * @param sql a {@link SqlSession}, an {@link ManagerConnection}, or plain statements in the caller's own
      * transaction
      */
     LocalTransaction(Statements sql, String name) {

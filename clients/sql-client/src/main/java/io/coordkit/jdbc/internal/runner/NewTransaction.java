@@ -5,13 +5,13 @@ import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.AdoptedConnection;
-import io.coordkit.jdbc.internal.CallerConnections;
-import io.coordkit.jdbc.internal.ConnectionSearch;
+import io.coordkit.jdbc.internal.ManagerConnection;
 import io.coordkit.jdbc.internal.SameDatabase;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
+import io.coordkit.jdbc.internal.search.CallerConnections;
+import io.coordkit.jdbc.internal.search.ConnectionSearch;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
@@ -37,7 +37,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     /** The latest comes first. There is a second one if the first connection has refused to write. */
     private final Deque<LocalTransaction> attempts = new ArrayDeque<>(2);
 
-    private @Nullable AdoptedConnection adopted;
+    private @Nullable ManagerConnection adopted;
     private @Nullable T result;
 
     NewTransaction(
@@ -125,7 +125,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
             local().end().rethrowFailure();
         }
         if (adopted != null) {
-            adopted.explainTimeout(reported, runner.executor);
+            adopted.explainTimeout(reported);
         }
     }
 
@@ -133,7 +133,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     public Connection adopt(Connection ofFramework) throws SQLException {
 
         requireSameDatabase(ofFramework);
-        AdoptedConnection limited = runner.executor.adopt(ofFramework);
+        ManagerConnection limited = runner.executor.adopt(ofFramework);
         adopted = limited;
         if (!work.setting().set().isEmpty()) {
             limited.execute(work.setting().set());

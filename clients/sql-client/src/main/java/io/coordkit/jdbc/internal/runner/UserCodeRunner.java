@@ -3,11 +3,13 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.StatementSetting;
-import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.search.CallerConnections;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,12 +36,13 @@ public final class UserCodeRunner {
     final SqlClient client;
     final ApplicationFramework framework;
     final SqlExecutor executor;
+    private final Throttle unpreparedWarnings = new Throttle(Duration.ofHours(1), System::nanoTime);
 
     public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
         this(
                 client,
                 client.framework().orElse(framework),
-                client.sqlExecutor(SqlExecutor.Use.USER_CODE, StatementTimeouts.MINUTE));
+                client.sqlExecutor(ConnectionUse.USER_CODE, StatementTimeouts.MINUTE));
     }
 
     private UserCodeRunner(SqlClient client, ApplicationFramework framework, SqlExecutor executor) {
@@ -93,7 +96,7 @@ public final class UserCodeRunner {
         boolean wasInterrupted = Thread.interrupted();
         Runnable resume = UnmanagedTransactions.suspend();
         try (ApplicationFramework.Suspension suspended = framework.suspend(client.source())) {
-            CallerConnections caller = executor.forCaller(suspended, hasHook, limit);
+            CallerConnections caller = new CallerConnections(executor, unpreparedWarnings, suspended, hasHook, limit);
             try {
                 return caller.inTime(() -> call.apply(caller));
             } finally {

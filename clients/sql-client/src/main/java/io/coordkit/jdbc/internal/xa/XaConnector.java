@@ -3,7 +3,7 @@ package io.coordkit.jdbc.internal.xa;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements.Call;
-import io.coordkit.jdbc.internal.StatementWatchdog;
+import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.jdbc.internal.LimitedStatements;
-import io.coordkit.jdbc.internal.StatementWatchdog;
+import io.coordkit.jdbc.internal.timeout.LimitedStatements;
+import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.config.internal.TccSetting;
-import io.coordkit.jdbc.internal.DriverLogin;
+import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.core.internal.files.DetachedFileLog;
 import io.coordkit.txn.core.internal.sql.DetachedSqlLog;

@@ -2,13 +2,13 @@ package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.sql.SqlFailureKind;
-import io.coordkit.jdbc.internal.DriverLogin;
-import io.coordkit.jdbc.internal.EmbeddedFiles;
-import io.coordkit.jdbc.internal.OwnPool;
 import io.coordkit.jdbc.internal.SqlClient;
-import io.coordkit.jdbc.internal.SqlExecutor;
-import io.coordkit.jdbc.internal.StatementTimeouts;
-import io.coordkit.jdbc.internal.UrlSource;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.source.DriverLogin;
+import io.coordkit.jdbc.internal.source.EmbeddedFiles;
+import io.coordkit.jdbc.internal.source.OwnPool;
+import io.coordkit.jdbc.internal.source.UrlSource;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
@@ -87,7 +87,7 @@ public final class DetachedSqlLog implements LogAccess {
     private LogAccess find(DataSource source) {
         SqlClient client = new SqlClient(source, name);
         try {
-            return client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE)
+            return client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session -> SqlLogAccess.find(new LogDatabase(client, false), session, schema));
         } catch (SQLException e) {
             throw failure(e);

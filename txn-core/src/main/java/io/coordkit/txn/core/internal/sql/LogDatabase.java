@@ -3,12 +3,13 @@ package io.coordkit.txn.core.internal.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.sql.SqlFailureKind;
-import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
-import io.coordkit.jdbc.internal.StatementTimeouts;
+import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.jdbc.internal.search.CallerConnections;
+import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.TransactionalLog;
 import java.sql.SQLException;
@@ -44,7 +45,7 @@ public final class LogDatabase {
 
     public LogDatabase(SqlClient client, boolean acceptsCallers) {
         this.acceptsCallers = acceptsCallers;
-        this.statements = client.sqlExecutor(SqlExecutor.Use.STATEMENTS, StatementTimeouts.MINUTE);
+        this.statements = client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
         this.work = new UserCodeRunner(client, ApplicationFramework.onClassPath());
     }
 

@@ -2,10 +2,10 @@ package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
-import io.coordkit.jdbc.internal.CallerConnections;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.spi.TransactionalLog;
 import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;

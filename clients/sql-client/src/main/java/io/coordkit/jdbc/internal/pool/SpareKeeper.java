@@ -1,0 +1,96 @@
+package io.coordkit.jdbc.internal.pool;
+
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.time.Uninterruptibly;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges a spare connection for another one of its pool, every second. So the pool can check and retire connections
+ * as usual, and reports no leak. While the pool is exhausted, the connection stays, and is only checked.
+ */
+public final class SpareKeeper {
+    /** Shorter than the least time after which HikariCP reports a leak. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(SpareKeeper.class);
+
+    private final SpareConnection spare = new SpareConnection();
+    private final DataSource source;
+    private final KnownPool pool;
+    private final BackgroundLoop loop;
+    private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+
+    /** @param onEnd called when this keeper or the application's pool is closed */
+    SpareKeeper(DataSource source, KnownPool pool, Threads threads, Runnable onEnd) {
+        this.source = source;
+        this.pool = pool;
+        this.loop = new BackgroundLoop(
+                threads, "coordkit-sql-spare", "The spare connection could not be exchanged", PAUSE, () -> keep(onEnd));
+    }
+
+    public SpareConnection spare() {
+        return spare;
+    }
+
+    public KnownPool pool() {
+        return pool;
+    }
+
+    void start() {
+        loop.start();
+    }
+
+    /**
+     * Waits a moment for the first connection, because callers may empty the pool right after the start. If they
+     * already have, they may be waiting for this start.
+     */
+    void awaitFirst() {
+        long end = System.nanoTime() + PAUSE.multipliedBy(2).toNanos();
+        do {
+            try {
+                Uninterruptibly.get(firstAttempt, PAUSE.dividedBy(20));
+            } catch (ExecutionException | TimeoutException e) {
+                log.trace("The pool has no spare connection yet");
+            }
+        } while (!firstAttempt.isDone() && !pool.isExhausted() && System.nanoTime() - end < 0);
+    }
+
+    private void keep(Runnable onEnd) {
+        if (spare.isClosed() || pool.isClosed()) {
+            loop.stop();
+            spare.close();
+            onEnd.run();
+        } else {
+            exchange();
+            firstAttempt.complete(null);
+        }
+    }
+
+    private void exchange() {
+        try {
+            if (pool.isExhausted() && spare.hasConnection()) {
+                RawConnection checked = spare.take();
+                if (checked != null) {
+                    checked.giveBack();
+                }
+            } else {
+                spare.exchangeFor(RawConnection.from(source));
+            }
+        } catch (SQLException | RuntimeException e) { // pools throw both
+            log.debug("The pool gave no spare connection; next attempt in {}", PAUSE, e);
+        }
+    }
+
+    void close() {
+        spare.close();
+        loop.wakeIn(Duration.ZERO);
+    }
+}

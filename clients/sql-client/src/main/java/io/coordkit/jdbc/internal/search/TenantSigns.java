@@ -1,0 +1,63 @@
+package io.coordkit.jdbc.internal.search;
+
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.ConnectionBorrower;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.pool.KnownPool;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Searches for signs that the spare connection cannot replace one that is prepared for the caller. Stateless. */
+final class TenantSigns {
+    private TenantSigns() {}
+
+    /**
+     * Returns a query for the spare connection, which is true if it finds no sign.
+     *
+     * @param ofCaller shows what the wrapper would do. Without that connection, only the database can tell
+     */
+    static SqlExecutor.Work<Boolean> areAbsent(ConnectionBorrower connections, Optional<Connection> ofCaller)
+            throws SQLException {
+        if (ofCaller.isEmpty()) {
+            return spare -> isRoutedToSamePool(connections)
+                    && !spare.dialect().hasOtherSchemas(spare)
+                    && spare.dialect().sessionReads(spare).isEmpty();
+        }
+
+        Statements held = Statements.on(ofCaller.get());
+        ConnectionTarget wanted = ConnectionTarget.of(held);
+        return spare -> {
+            if (!wanted.equals(ConnectionTarget.of(spare))) {
+                return false;
+            }
+            List<String> reads = spare.dialect().sessionReads(spare);
+            return reads.isEmpty() || values(held, reads).equals(values(spare, reads));
+        };
+    }
+
+    /** On PostgreSQL, a variable without a value is null at first, and empty after its first use. */
+    private static List<String> values(Statements sql, List<String> expressions) throws SQLException {
+        return sql.one(
+                row -> {
+                    List<String> values = new ArrayList<>();
+                    for (int column = 1; column <= expressions.size(); column++) {
+                        values.add(Objects.requireNonNullElse(row.getString(column), ""));
+                    }
+                    return values;
+                },
+                "SELECT " + String.join(", ", expressions));
+    }
+
+    /** A router unwraps to the pool of this thread's tenant. */
+    private static boolean isRoutedToSamePool(ConnectionBorrower connections) {
+        return connections
+                .knownPool()
+                .flatMap(own -> KnownPool.of(connections.source(), own.size())
+                        .filter(pool -> pool.identity() == own.identity()))
+                .isPresent();
+    }
+}

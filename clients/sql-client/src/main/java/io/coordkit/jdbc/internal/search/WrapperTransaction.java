@@ -1,0 +1,54 @@
+package io.coordkit.jdbc.internal.search;
+
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.pool.DriverConnection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+
+/**
+ * A transaction that a wrapper of the pool manages itself, as for {@code @DSTransactional}. The wrapper lends its
+ * connection to all code on that thread, and ignores or refuses the calls that would end the transaction. Stateless.
+ */
+final class WrapperTransaction {
+    private WrapperTransaction() {}
+
+    /** Whether a connection without auto-commit belongs to such a transaction. Any other transaction on it is ended. */
+    static boolean holds(Connection connection) throws SQLException {
+        try {
+            Dialect.of(connection).endAbandonedTransaction(connection);
+            connection.setAutoCommit(true);
+            boolean isIgnored = !connection.getAutoCommit();
+            connection.setAutoCommit(false);
+            return isIgnored;
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    /** Runs work that may join such a transaction. The wrapper would ignore its rollback, and later commit half of it. */
+    static <T> T undoIfItFails(SqlSession session, SqlExecutor.Work<T> work) throws SQLException {
+        Connection connection = session.connection();
+        if (connection.getAutoCommit() || !holds(connection)) {
+            return work.run(session);
+        }
+        Savepoint start = connection.setSavepoint();
+        try {
+            return work.run(session);
+        } catch (SQLException | RuntimeException | Error e) {
+            try {
+                connection.rollback(start);
+            } catch (SQLException gone) { // after a deadlock on MySQL, the caller's earlier writes are lost too
+                e.addSuppressed(gone);
+                DriverConnection.abort(connection);
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.coordkit.jdbc.internal.source;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.sql.DatabaseStartFailure;
+import java.sql.Connection;
+import java.time.Duration;
+
+/**
+ * A connection pool of Coordkit's own. Whoever opens it closes it. A module that uses this class must depend on
+ * HikariCP, which is optional here. Thread-safe.
+ */
+public final class OwnPool extends HikariDataSource implements OwnSource {
+    /** After a silent outage, a borrower waits this long for each idle connection in turn. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
+    private final OpenedConnections opened;
+
+    private OwnPool(HikariConfig config, OpenedConnections opened) {
+        super(config);
+        this.opened = opened;
+    }
+
+    /**
+     * Opens the pool with its first connection.
+     *
+     * @param name the name of the pool's threads
+     * @param wait the longest wait for a free or new connection
+     * @param database the beginning of messages
+     * @throws io.coordkit.ConfigurationException if the URL or the account is wrong; the message says what to do
+     * @throws io.coordkit.BackendUnreachableException if the database does not answer
+     */
+    public static OwnPool open(UrlSource source, String name, int size, Duration wait, String database) {
+        HikariConfig config = new HikariConfig();
+        OpenedConnections opened = new OpenedConnections();
+        config.setDataSource(source.reportingTo(opened::add));
+        config.setPoolName(name);
+        config.setThreadFactory(Threads.ofOpener().factory(name + "-pool"));
+        config.setMaximumPoolSize(size);
+        config.setMinimumIdle(1);
+        config.setConnectionTimeout(wait.toMillis());
+        config.setValidationTimeout(CHECK_TIMEOUT.toMillis());
+        try {
+            return new OwnPool(config, opened);
+        } catch (RuntimeException e) { // the pool wraps every failure of the driver
+            throw DatabaseStartFailure.of(database, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            super.close();
+        } finally {
+            opened.end();
+        }
+    }
+
+    @Override
+    public void evict(Connection connection, boolean allOthers) {
+        if (allOthers) {
+            getHikariPoolMXBean().softEvictConnections();
+        } else {
+            evictConnection(connection);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.coordkit.jdbc.internal.timeout;
+
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.pool.RawConnection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Statements that are ended on the server if they take too long, while {@link StatementWatchdog} watches them. A
+ * statement that was cancelled fails, also if the server reports success. Only {@link #runForUser} is thread-safe.
+ */
+public class LimitedStatements extends Statements {
+    private final Duration answerLimit;
+    private final Queue<RunningCall> running = new ConcurrentLinkedQueue<>();
+    private Duration timeLeft;
+
+    /** @param answerLimit how long the connection waits for an answer */
+    protected LimitedStatements(Connection connection, Dialect dialect, Duration answerLimit) {
+        super(connection, dialect);
+        this.answerLimit = answerLimit;
+        this.timeLeft = answerLimit;
+    }
+
+    @Override
+    protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
+        T result = limited(
+                new RunningCall(this, statement, answerLimit, timeLeft),
+                call,
+                "Look for locked rows, a missing standby, or a network failure");
+        if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
+            throw new SQLTimeoutException("The commit was cancelled while it waited for a standby. It may stand");
+        }
+        return result;
+    }
+
+    /** As {@link #execute}, but the statement is also ended on the server after the given time. */
+    public final void executeWithin(Duration limit, String sql) throws SQLException {
+        timeLeft = limit;
+        try {
+            execute(sql);
+        } finally {
+            timeLeft = answerLimit;
+        }
+    }
+
+    /** How long the connection waits for an answer. */
+    public final Duration answerLimit() {
+        return answerLimit;
+    }
+
+    /**
+     * Runs a statement of the application.
+     *
+     * @param ownLimit the statement's query timeout, or zero. It replaces a shorter limit, unless the data source has set that
+     */
+    public final <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
+        if (isSetBySource() || ownLimit.compareTo(answerLimit) < 0) {
+            return limited(new RunningCall(this, statement, answerLimit), call, StatementTimeouts.ADVICE);
+        }
+        waitForAnswers(ownLimit.plus(answerLimit)); // the driver cancels this statement itself
+        try {
+            return call.run();
+        } finally {
+            try {
+                waitForAnswers(answerLimit);
+            } catch (SQLException e) {
+                notRestored(e);
+            }
+        }
+    }
+
+    /** Whether the limit is that of the data source, and not Coordkit's default. */
+    protected boolean isSetBySource() {
+        return true;
+    }
+
+    protected final void waitForAnswers(Duration limit) throws SQLException {
+        connection().setNetworkTimeout(Runnable::run, (int) Math.min(Integer.MAX_VALUE, limit.toMillis()));
+    }
+
+    private <T> T limited(RunningCall mine, Call<T> call, String advice) throws SQLException {
+        running.add(mine);
+        T result;
+        try {
+            result = call.run();
+        } catch (SQLException e) {
+            throw isCancelled(mine) ? mine.tooLong(advice, e) : e;
+        } catch (RuntimeException | Error e) {
+            isCancelled(mine);
+            throw e;
+        }
+        if (isCancelled(mine)) {
+            throw mine.tooLong(advice, null);
+        }
+        return result;
+    }
+
+    /** If the call was cancelled, waits until the server has that message. It could hit a later statement otherwise. */
+    private boolean isCancelled(RunningCall mine) {
+        if (running.remove(mine)) {
+            return false;
+        }
+        if (!mine.awaitCancel()) {
+            notRestored(new SQLTimeoutException("The server may still cancel a later statement"));
+        }
+        return true;
+    }
+
+    /** If the running call is overdue, returns the task that ends it. Any thread may call this. */
+    Optional<Runnable> overrun() {
+        RunningCall call = running.peek();
+        return call != null && call.isOverdue() && running.remove(call) ? Optional.of(call::cancel) : Optional.empty();
+    }
+
+    /** Ends the running statement on the server, and closes the connection. Any thread may call this. */
+    protected void abort(Threads threads) {
+        RunningCall call = running.poll();
+        if (call != null) {
+            threads.start("coordkit-sql-cancel", call::cancel);
+            var unusedIsSent = call.awaitCancel();
+        }
+        new RawConnection(connection(), null, 0).abort();
+    }
+}

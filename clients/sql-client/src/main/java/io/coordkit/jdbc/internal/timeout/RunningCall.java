@@ -1,0 +1,75 @@
+package io.coordkit.jdbc.internal.timeout;
+
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.time.Uninterruptibly;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A statement or a commit that has no answer yet. Thread-safe. */
+final class RunningCall {
+    /** How long the server has to end the call, before the connection stops waiting. Less for limits below 5 s. */
+    private static final Duration TIME_TO_END = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(RunningCall.class);
+
+    private final Statements session;
+    private final @Nullable Statement statement;
+    private final long began = System.nanoTime();
+    private final long allowedNanos;
+    private final CompletableFuture<Void> cancelSent = new CompletableFuture<>();
+
+    /** @param statement null for a commit */
+    RunningCall(Statements session, @Nullable Statement statement, Duration answerLimit) {
+        this(session, statement, answerLimit, answerLimit);
+    }
+
+    /** @param timeLeft ends the call earlier than the connection's limit would */
+    RunningCall(Statements session, @Nullable Statement statement, Duration answerLimit, Duration timeLeft) {
+        this.session = session;
+        this.statement = statement;
+        long toEnd = Math.min(TIME_TO_END.toNanos(), answerLimit.toNanos() / 5);
+        this.allowedNanos = Math.min(answerLimit.toNanos() - toEnd, timeLeft.toNanos());
+    }
+
+    boolean isOverdue() {
+        return System.nanoTime() - began >= allowedNanos;
+    }
+
+    void cancel() {
+        try {
+            session.dialect().cancel(session.connection(), statement);
+        } catch (SQLException | RuntimeException e) { // drivers throw both
+            log.debug("A statement that takes too long could not be ended on the server", e);
+        } finally {
+            cancelSent.complete(null);
+        }
+    }
+
+    /** Returns whether {@link #cancel} has ended, after a short wait. */
+    boolean awaitCancel() {
+        try {
+            Uninterruptibly.get(cancelSent, TIME_TO_END.dividedBy(4));
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
+    }
+
+    /** The failure of a cancelled call. Even one that reports success may not have reached the standby. */
+    SQLException tooLong(String advice, @Nullable SQLException answer) {
+        return new SQLTimeoutException(
+                "no answer within " + TimeUnit.NANOSECONDS.toMillis(allowedNanos) + " ms, so the statement was"
+                        + " cancelled, with an unknown result. " + advice,
+                answer == null ? null : answer.getSQLState(),
+                answer);
+    }
+}

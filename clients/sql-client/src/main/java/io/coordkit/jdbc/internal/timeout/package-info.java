@@ -1,0 +1,5 @@
+/** The time limits of statements and of callers. */
+@NullMarked
+package io.coordkit.jdbc.internal.timeout;
+
+import org.jspecify.annotations.NullMarked;
