@@ -302,6 +302,7 @@
             <testExclude>io/coordkit/servers/**</testExclude>
             <testExclude>io/coordkit/runner/ForeignTransactionsTest.java</testExclude>
             <testExclude>io/coordkit/runner/JtaTest.java</testExclude>
+            <testExclude>io/coordkit/runner/LateRoutingTest.java</testExclude>
             <testExclude>io/coordkit/tenants/KitHookTest.java</testExclude>
           </testExcludes>
         </configuration>

@@ -120,6 +120,9 @@ public interface Dialect {
     /** Returns a text that is equal for connections on which a qualified name means the same table now. */
     String identity(Statements sql) throws SQLException;
 
+    /** Whether the database refuses writes, as a replica does. */
+    boolean isReadOnly(Statements sql) throws SQLException;
+
     /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
     void endAbandonedTransaction(Connection connection) throws SQLException;
 

@@ -129,6 +129,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean isReadOnly(Statements sql) throws SQLException {
+        return sql.one(row -> row.getBoolean(1), "SELECT READONLY()");
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }

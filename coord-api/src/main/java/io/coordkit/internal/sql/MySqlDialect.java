@@ -233,6 +233,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean isReadOnly(Statements sql) throws SQLException {
+        return sql.one(row -> row.getBoolean(1), "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF')");
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }

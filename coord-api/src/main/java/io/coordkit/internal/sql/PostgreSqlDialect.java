@@ -140,6 +140,11 @@ enum PostgreSqlDialect implements Dialect {
                 "SELECT current_database() || ' ' || EXTRACT(EPOCH FROM pg_postmaster_start_time())");
     }
 
+    @Override
+    public boolean isReadOnly(Statements sql) throws SQLException {
+        return sql.one(row -> row.getBoolean(1), "SELECT current_setting('transaction_read_only') = 'on'");
+    }
+
     /**
      * A rollback also undoes {@code SET}. HikariCP sets the schema of a new connection in a transaction that it leaves
      * open. So a transaction that has written nothing is committed, and the application keeps its schema.

@@ -182,6 +182,11 @@ public final class SqlClient {
         return part.service().hookOn(source());
     }
 
+    /** The pool to which a wrapper, such as a router, leads this thread now. Empty for a bare or unknown pool. */
+    public Optional<DataSource> poolBehindWrapper() {
+        return connections.knownPool().flatMap(pool -> pool.sameKindBehind(source()));
+    }
+
     public SameDatabase sameDatabase() {
         return sameDatabase;
     }

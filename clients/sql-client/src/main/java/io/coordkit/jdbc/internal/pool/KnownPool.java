@@ -167,6 +167,17 @@ public final class KnownPool {
         return source.getClass() == pool.type() && !hasInterceptors;
     }
 
+    /** Returns the pool of this kind that the data source wraps now. With a router, it may not be this pool. */
+    public Optional<DataSource> sameKindBehind(DataSource source) {
+        try {
+            return !pool.type().isInstance(source) && source.unwrap(pool.type()) instanceof DataSource current
+                    ? Optional.of(current)
+                    : Optional.empty();
+        } catch (SQLException | RuntimeException e) { // wrappers throw anything
+            return Optional.empty();
+        }
+    }
+
     /** Whether the pool is known to enlist its connections in JTA transactions. */
     public boolean joinsJta() {
         return joinsJta;

@@ -40,6 +40,13 @@ public final class CommitBlocker {
 
     private volatile boolean allowsImplicitCommits;
     private volatile boolean mayHaveCommitted;
+    private volatile StatementCheck beforeStatement = sql -> {};
+
+    /** Throws if a statement of the application must not run. */
+    @FunctionalInterface
+    interface StatementCheck {
+        void run(String sql) throws SQLException;
+    }
 
     /** Records that the next statement may commit the transaction. */
     @FunctionalInterface
@@ -56,6 +63,10 @@ public final class CommitBlocker {
 
     String name() {
         return gid;
+    }
+
+    void beforeStatement(StatementCheck check) {
+        beforeStatement = check;
     }
 
     /** Statements such as DDL do no harm while the transaction has no row of Coordkit. */
@@ -97,6 +108,7 @@ public final class CommitBlocker {
      * @throws SQLFeatureNotSupportedException if the statement would certainly end the transaction
      */
     boolean mustWatch(String sql) throws SQLException {
+        beforeStatement.run(sql);
         if (TransactionRules.isPlain(sql)) {
             return false;
         }

@@ -168,6 +168,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     @Override
     public void work() throws SQLException {
         BudgetPlace.connected();
+        runner.routing.watch(local());
         result = work.run(local());
         local().requireWhole();
     }

@@ -37,6 +37,7 @@ public final class UserCodeRunner {
     final ApplicationFramework framework;
     final SqlExecutor executor;
     private final Throttle unpreparedWarnings = new Throttle(Duration.ofHours(1), System::nanoTime);
+    final LateRouting routing;
 
     public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
         this(
@@ -49,6 +50,7 @@ public final class UserCodeRunner {
         this.client = client;
         this.framework = framework;
         this.executor = executor;
+        this.routing = new LateRouting(client);
     }
 
     /** Returns a runner for work without the application's code. It opens no session, and so needs no tenant. */

@@ -24,6 +24,7 @@ final class BeanListSteps extends BeanSteps implements TccListSteps<Object, Obje
                     + " the request and the result. The try takes " + request() + ", and returns " + result());
         }
         requireVoid(onConfirmList);
+        RoutedSteps.requireDatabaseOf(transactions.source(), onConfirmList);
         takesRequests = wanted.get(0).toClass() == List.class;
     }
 

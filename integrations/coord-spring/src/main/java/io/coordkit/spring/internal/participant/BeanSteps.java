@@ -35,6 +35,7 @@ class BeanSteps implements TccSteps<Object, Object>, ApplicationFramework.Source
         }
         requireFit(onConfirm);
         requireFit(onCancel);
+        List.of(onTry, onConfirm, onCancel).forEach(step -> RoutedSteps.requireDatabaseOf(transactions.source(), step));
     }
 
     private void requireFit(StepMethod end) {

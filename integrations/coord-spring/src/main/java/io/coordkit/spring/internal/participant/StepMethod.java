@@ -7,6 +7,7 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.StepContext;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -14,10 +15,12 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -27,6 +30,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -115,6 +119,14 @@ final class StepMethod {
             throw mistake("joins the participant's transaction, so the isolation of its @Transactional has no effect."
                     + " Remove it. Lock the rows instead, or set the isolation on the pool");
         }
+    }
+
+    /** Returns the value of an annotation on the method, or else on its class. */
+    Optional<String> annotationValue(String annotation) {
+        return Stream.<AnnotatedElement>of(declared, type)
+                .map(element -> MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY))
+                .flatMap(all -> all.get(annotation).getValue("value", String.class).stream())
+                .findFirst();
     }
 
     ConfigurationException mistake(String what) {

@@ -1,0 +1,104 @@
+package io.coordkit.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
+import com.baomidou.dynamic.datasource.annotation.DS;
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.sagas.SmallApplication;
+import io.coordkit.spring.OnCancel;
+import io.coordkit.spring.OnConfirm;
+import io.coordkit.spring.OnTry;
+import io.coordkit.spring.Participant;
+import io.coordkit.testkit.server.CoordkitServers;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+
+/** Code that chooses its database when its transaction has already begun, as routing aspects do. */
+@CoordkitServers
+class LateRoutingTest {
+    private final HikariDataSource south = new HikariDataSource();
+
+    @AfterEach
+    void close() {
+        south.close();
+    }
+
+    private Shop shop(Stack stack, Server server, String url) {
+        return new Shop(stack, server, url, "", Map.of(), pool -> Tenancy.router(pool, south), any -> {});
+    }
+
+    /** With JPA, only the query runs under the route. The write follows at the commit. */
+    @ParameterizedTest
+    @CsvSource({"PLAIN, MARIADB", "JPA, POSTGRESQL"})
+    void routeToAnotherDatabase_commitsNothing_evenIfTheRefusalIsCaught(Stack stack, Server server) {
+        south.setJdbcUrl(server.create());
+        try (Shop shop = shop(stack, server, server.create())) {
+            String other = shop.account();
+            for (Place place : Place.values()) {
+                new Cell(shop, place)
+                        .assertFails(
+                                "routes the DataSource to another database",
+                                connection -> Tenancy.as("south", () -> shop.change(connection, other)));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void routeToAReadOnlyOrTheSameDatabase_staysInTheTransaction(boolean isSame) {
+        String url = Server.POSTGRESQL.create();
+        south.setJdbcUrl(isSame ? url : Server.POSTGRESQL.create() + "%20-c%20default_transaction_read_only=on");
+        try (Shop shop = shop(Stack.JDBC, Server.POSTGRESQL, url)) {
+            Cell cell = new Cell(shop, Place.LOCAL_STEP);
+            cell.assertCommits(2, connection -> Tenancy.as("south", () -> shop.change(connection, cell.id())));
+        }
+    }
+
+    @DS("eu")
+    @Participant(name = "stock")
+    static class Stock {
+        @OnTry
+        void reserve(String order) {}
+
+        @OnConfirm
+        void sell(String order) {}
+
+        @OnCancel
+        void giveBack(String order) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"eu", "us"})
+    void annotatedParticipant_startsOnlyIfItNamesTheDefaultDatabase(String primary) {
+        DynamicRoutingDataSource router = new DynamicRoutingDataSource(List.of());
+        for (String key : List.of("eu", "us")) {
+            router.addDataSource(
+                    key,
+                    new DriverManagerDataSource(
+                            "jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0;DB_CLOSE_DELAY=-1"));
+        }
+        router.setPrimary(primary);
+        try (var context = SmallApplication.with(Stock.class, "coordkit.tcc.log=app:database")) {
+            context.registerBean(DataSource.class, () -> router);
+            context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(router));
+
+            Throwable failure = catchThrowable(context::refresh);
+
+            if (primary.equals("eu")) {
+                assertThat(failure).isNull();
+            } else {
+                assertThat(failure).hasMessageContainingAll("Stock.reserve", "@DS(\"eu\")", "transactionManager");
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.coordkit.spring.internal.participant;
+
+import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.sql.JdbcUrl;
+import java.lang.reflect.Method;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.jdbc.support.MetaDataAccessException;
+
+/**
+ * Refuses at the start a step whose {@code @DS} of dynamic-datasource names another database. The step's transaction
+ * begins before that aspect runs. The runner finds other routes only when a statement runs. Needs {@code spring-jdbc}.
+ */
+final class RoutedSteps {
+    private static final Logger log = LoggerFactory.getLogger(RoutedSteps.class);
+    private static final String LIBRARY = "com.baomidou.dynamic.datasource.";
+
+    private RoutedSteps() {}
+
+    /** @throws io.coordkit.ConfigurationException if the step would write to another database than it names */
+    static void requireDatabaseOf(DataSource source, StepMethod step) {
+        Optional<String> key = step.annotationValue(LIBRARY + "annotation.DS")
+                .filter(value -> !value.startsWith("#")); // an expression has a value only during a call
+        if (key.isPresent() && leadsElsewhere(source, key.get())) {
+            throw step.mistake("has @DS(\"" + key.get() + "\"), but would write to the default database, because its"
+                    + " transaction begins first. Remove @DS. Define a DataSource and a transaction manager for that"
+                    + " database, use them in the steps, and set transactionManager of @Participant");
+        }
+    }
+
+    private static boolean leadsElsewhere(DataSource source, String key) {
+        try {
+            Optional<DriverTypes.Unwrapped> router = DriverTypes.unwrap(source, LIBRARY + "DynamicRoutingDataSource");
+            if (router.isEmpty()) {
+                return false;
+            }
+            Method lookUp = router.get().type().getMethod("getDataSource", String.class);
+            return !address((DataSource) lookUp.invoke(router.get().target(), key))
+                    .equals(address(source));
+        } catch (SQLException | ReflectiveOperationException | MetaDataAccessException e) {
+            log.warn("The database of @DS(\"{}\") cannot be checked. Steps always use the default database", key, e);
+            return false;
+        }
+    }
+
+    private static String address(DataSource source) throws MetaDataAccessException {
+        return JdbcUrl.place(JdbcUtils.extractDatabaseMetaData(source, DatabaseMetaData::getURL));
+    }
+}
