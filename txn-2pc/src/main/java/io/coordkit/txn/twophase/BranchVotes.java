@@ -1,15 +1,13 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.internal.admission.ShareLimit;
-import io.coordkit.internal.admission.SharedPool;
-import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.ConflictRefusals;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.twophase.internal.database.BranchName;
 import io.coordkit.txn.twophase.internal.database.LatestSet;
 import java.time.Instant;
@@ -24,18 +22,12 @@ import org.jspecify.annotations.Nullable;
  * Answers the calls that ask a participant's branches for their votes. If a call is repeated while the branch still
  * works, both calls get the same answer. Thread-safe.
  */
-final class BranchVotes implements AutoCloseable {
+final class BranchVotes {
 
     private static final int CANCELS_REMEMBERED = 10_000;
 
     private final ParticipantPreparation<?> work;
     private final Set<String> homes;
-    /**
-     * The threads that run the branches' work. Commits and rollbacks have threads of their own: work may wait for a
-     * free connection, and only a commit or rollback frees one.
-     */
-    private final SharedPool threads;
-
     private final ConcurrentMap<BranchName, Vote> pending = new ConcurrentHashMap<>();
 
     private record Vote(BranchIdentity branch, CompletableFuture<BranchReply> reply) {}
@@ -50,14 +42,10 @@ final class BranchVotes implements AutoCloseable {
         }
     }
 
-    /**
-     * @param homes the names of the transaction logs that the participant can ask for outcomes
-     * @param atOnce the maximum number of branches that work at the same time
-     */
-    BranchVotes(String database, ParticipantPreparation<?> work, Set<String> homes, int atOnce) {
+    /** @param homes the names of the transaction logs that the participant can ask for outcomes */
+    BranchVotes(ParticipantPreparation<?> work, Set<String> homes) {
         this.work = work;
         this.homes = Set.copyOf(homes);
-        this.threads = new SharedPool(Threads.ofOpener(), "coordkit-xa-try-" + database, ShareLimit.forOneKind(atOnce));
     }
 
     /** Whether the branch's work is still running, so that the branch has not voted yet. */
@@ -81,7 +69,7 @@ final class BranchVotes implements AutoCloseable {
     }
 
     /** @param holds the locks around the work; null if there are none */
-    CompletionStage<BranchReply> vote(BranchCall call, @Nullable MultiHold holds) {
+    CompletionStage<BranchReply> vote(ParticipantEntry.Arrival arrival, BranchCall call, @Nullable MultiHold holds) {
         if (!isKnown(call.origin().home())) {
             return CompletableFuture.completedStage(new BranchReply.Refused(
                     BranchReply.Code.UNSUPPORTED,
@@ -101,7 +89,7 @@ final class BranchVotes implements AutoCloseable {
                     : CompletableFuture.completedStage(other.branch().refuse(call, difference));
         }
         CompletionStage<BranchReply> vote =
-                isTooLate(call) ? CompletableFuture.completedStage(late(call)) : start(call, holds);
+                isTooLate(call) ? CompletableFuture.completedStage(late(call)) : start(arrival, call, holds);
         vote.whenComplete((value, failure) -> {
             pending.remove(name);
             if (failure == null) {
@@ -117,25 +105,14 @@ final class BranchVotes implements AutoCloseable {
         return homes.contains(home);
     }
 
-    private CompletionStage<BranchReply> start(BranchCall call, @Nullable MultiHold holds) {
-        CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
-        CompletionStage<BranchReply> vote = hasTurn.thenApply(mayRun -> {
-            if (isTooLate(call)) {
-                return late(call);
-            }
-            return mayRun ? work.vote(call, holds) : ConflictRefusals.overload(call);
-        });
-        QueuedCall.of(call).enqueue(threads, this, hasTurn);
-        return vote;
+    private CompletionStage<BranchReply> start(
+            ParticipantEntry.Arrival arrival, BranchCall call, @Nullable MultiHold holds) {
+        return arrival.submit(
+                        QueuedCall.of(call), () -> TryReply.of(isTooLate(call) ? late(call) : work.vote(call, holds)))
+                .thenApply(TryReply::reply);
     }
 
     private static BranchReply late(BranchCall call) {
         return new BranchReply.Refused(BranchReply.Code.LATE_TRY, call + " came after the branch was cancelled");
-    }
-
-    /** Accepts no more calls. Work that was accepted before still runs. */
-    @Override
-    public void close() {
-        threads.shutDown();
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.WorkGate;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
@@ -137,6 +138,7 @@ final class ParticipantPreparation<P> {
                 holds.check();
             }
             branch.end();
+            WorkGate.requireNotExpired();
             requireNotCancelled(call);
             worked = true;
         } catch (RefusedException e) {

@@ -4,8 +4,13 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.StepHook;
+import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.lock.LockClient;
@@ -16,6 +21,9 @@ import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
+import io.coordkit.txn.core.internal.CallContext;
+import io.coordkit.txn.core.internal.ParticipantEntry;
+import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.spi.BranchCall;
@@ -38,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +75,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <P> the type of the payload
  */
-public final class XaParticipant<P> implements BranchEndpoint {
+public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
     /**
      * The user that {@code ResourceName} stores for all participants. For coordinators, it stores the random id of
      * their log instead. Such an id contains no spaces, so it is never equal to this text.
@@ -84,6 +93,7 @@ public final class XaParticipant<P> implements BranchEndpoint {
     private final SystemScheduler scheduler;
     private final ThreadPoolExecutor threads;
     private final @Nullable ThreePhaseBranches threePhase;
+    private final ParticipantEntry entry;
     private final BranchVotes votes;
     private final ParticipantCompletion completion;
     private final InDoubtScan scan;
@@ -119,10 +129,11 @@ public final class XaParticipant<P> implements BranchEndpoint {
         this.threePhase = parts.alone == null || parts.readOnly
                 ? null
                 : ThreePhaseBranches.open(database, asked, parts.alone, scheduler, threads, parts.askEvery);
+        this.entry = entry(database.name(), parts.database.maxConnections());
         ParticipantCodes codes = new ParticipantCodes(database);
         ParticipantPreparation<P> work = new ParticipantPreparation<>(
-                database, guard, codes, parts.workInHook(), parts.reader, parts.readOnly, threePhase, scheduler);
-        this.votes = new BranchVotes(database.name(), work, parts.homes.keySet(), parts.database.maxConnections());
+                database, guard, codes, parts.workInHook(entry), parts.reader, parts.readOnly, threePhase, scheduler);
+        this.votes = new BranchVotes(work, parts.homes.keySet());
         this.completion =
                 new ParticipantCompletion(database, guard, codes, votes, parts.readOnly, retention, threePhase);
         this.scan = new InDoubtScan(
@@ -138,6 +149,16 @@ public final class XaParticipant<P> implements BranchEndpoint {
         this.locks = parts.locking == null
                 ? null
                 : new TryLocks(parts.locking, Threads.ofOpener(), parts.database.maxConnections(), scheduler::nanoTime);
+    }
+
+    /** The connections are the participant's own, so its work takes nothing from the application's budget. */
+    private static ParticipantEntry entry(String name, int connections) {
+        Threads opener = Threads.ofOpener();
+        ParticipantWorkers workers = new ParticipantWorkers(
+                () -> new SharedPool(opener, "coordkit-xa-try-" + name, ShareLimit.forOneKind(connections)),
+                () -> ConnectionBudget.NONE,
+                true);
+        return new ParticipantEntry(name, null, workers);
     }
 
     private void start() {
@@ -164,17 +185,24 @@ public final class XaParticipant<P> implements BranchEndpoint {
     public CompletionStage<BranchReply> call(BranchCall call) {
         return switch (call.operation()) {
             case TRY, CAN_COMMIT -> vote(call);
-            case PRE_COMMIT -> database.work(() -> completion.preCommit(call));
-            case CONFIRM -> database.work(() -> completion.end(call, true));
-            case CANCEL -> database.work(() -> completion.end(call, false));
+            case PRE_COMMIT -> complete(call, () -> completion.preCommit(call));
+            case CONFIRM -> complete(call, () -> completion.end(call, true));
+            case CANCEL -> complete(call, () -> completion.end(call, false));
         };
     }
 
+    /** Uses other threads than the votes. Those may all wait for a connection, which only a commit or rollback frees. */
+    private CompletionStage<BranchReply> complete(BranchCall call, Supplier<BranchReply> step) {
+        CallContext context = CallContext.here(call.gid());
+        return database.work(() -> context.call(step));
+    }
+
     private CompletionStage<BranchReply> vote(BranchCall call) {
+        ParticipantEntry.Arrival arrival = entry.receive(call);
         guardPurge.added(1);
         return locks == null
-                ? votes.vote(call, null)
-                : locks.around(call, holds -> votes.vote(call, holds).thenApply(TryReply::of))
+                ? votes.vote(arrival, call, null)
+                : locks.around(call, holds -> votes.vote(arrival, call, holds).thenApply(TryReply::of))
                         .thenApply(TryReply::reply);
     }
 
@@ -204,17 +232,26 @@ public final class XaParticipant<P> implements BranchEndpoint {
         return threePhase == null ? List.of() : threePhase.alone(limit);
     }
 
-    /** Accepts no more calls. Prepared branches stay prepared for the next start. Idempotent. */
+    /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
+    @Override
+    public WorkGate gate() {
+        return entry.gate();
+    }
+
+    /**
+     * Accepts no more work, and waits up to 5 s for the running and waiting work. Work that takes longer is rolled back.
+     * Prepared branches stay prepared for the next start. Idempotent.
+     */
     @Override
     public void close() {
         scan.stop();
         purges.stop();
-        scheduler.close();
-        threads.shutdown();
         if (locks != null) {
             locks.close();
         }
-        votes.close();
+        entry.close();
+        scheduler.close();
+        threads.shutdown();
         if (threePhase != null) {
             threePhase.close();
         }
@@ -369,14 +406,19 @@ public final class XaParticipant<P> implements BranchEndpoint {
             return this;
         }
 
-        private XaStep.Work<P> workInHook() {
+        private XaStep.Work<P> workInHook(ParticipantEntry entry) {
             HookRunner chosen = hook;
             return (step, request) -> {
                 BranchCall call = step.call();
-                chosen.run(call.participant(), call.gid(), () -> ParticipantPreparation.read(reader, call), () -> {
+                Statements.Call<Boolean> logic = () -> {
                     work.run(step, request);
                     return true;
-                });
+                };
+                chosen.run(
+                        call.participant(),
+                        call.gid(),
+                        () -> ParticipantPreparation.read(reader, call),
+                        () -> entry.refusingForbidden(call, logic));
             };
         }
 

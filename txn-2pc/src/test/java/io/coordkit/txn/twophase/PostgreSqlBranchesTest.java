@@ -16,9 +16,11 @@ import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.io.ByteArrayInputStream;
+import java.sql.Array;
 import java.sql.PreparedStatement;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.transaction.TransactionIsolationLevel;
 import org.junit.jupiter.api.AfterEach;
@@ -182,5 +184,26 @@ class PostgreSqlBranchesTest {
         call(participant, "one", Operation.TRY);
         call(participant, "one", Operation.CONFIRM);
         assertThat(shop.items()).containsExactly("mine-1", "rival-0");
+    }
+
+    @Test
+    void anArray_worksAsAnArgument_andKeepsItsValueAfterTheWork() throws Exception {
+        AtomicReference<Array> kept = new AtomicReference<>();
+        XaParticipant<byte[]> participant =
+                shop.open(TestShop.participant(XaDatabase.of("shop", shop.source()), (db, call, payload) -> {
+                    kept.set(db.getConnection().createArrayOf("text", new String[] {"a", "b"}));
+                    try (PreparedStatement insert =
+                            db.getConnection().prepareStatement("INSERT INTO item SELECT unnest(?)")) {
+                        insert.setArray(1, kept.get());
+                        insert.executeUpdate();
+                    }
+                }));
+        call(participant, "one", Operation.TRY);
+        call(participant, "one", Operation.CONFIRM);
+
+        assertThat(shop.items()).containsExactly("a", "b");
+        assertThat((String[]) kept.get().getArray()).containsExactly("a", "b");
+        assertThat(kept.get()).hasToString("{\"a\",\"b\"}");
+        assertThatThrownBy(kept.get()::getResultSet).hasMessageContaining("body has returned");
     }
 }

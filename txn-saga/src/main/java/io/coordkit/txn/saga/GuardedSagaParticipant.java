@@ -2,7 +2,6 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.CancellableStages;
-import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.saga.spi.SagaCall;
@@ -11,8 +10,7 @@ import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
-import io.coordkit.txn.core.internal.ParticipantTraces;
-import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
@@ -52,8 +50,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     private final GuardedCalls calls;
     private final CountedRepeats repeats;
     private final SagaGuardPurge purge;
-    private final ParticipantWorkers workers;
-    private final ParticipantTraces traces;
+    private final ParticipantEntry entry;
     private final SqlExecutor database;
 
     GuardedSagaParticipant(
@@ -62,16 +59,14 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
             GuardedCalls calls,
             CountedRepeats repeats,
             SagaGuardPurge purge,
-            ParticipantWorkers workers,
-            ParticipantTraces traces,
+            ParticipantEntry entry,
             SqlExecutor database) {
         this.name = name;
         this.guard = guard;
         this.calls = calls;
         this.repeats = repeats;
         this.purge = purge;
-        this.workers = workers;
-        this.traces = traces;
+        this.entry = entry;
         this.database = database;
     }
 
@@ -149,16 +144,16 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
 
     private CompletionStage<TryReply> answer(
             SagaCall call, boolean isAction, QueuedCall queued, Statements.Call<TryReply> work) {
-        LogContext context = LogContext.here(call.sagaId());
         Supplier<TryReply> guarded = () -> calls.run(call, call.run(), call.step(), work);
         CountedRepeats.Counted counted = new CountedRepeats.Counted(call, isAction);
-        return workers.submit(gate(), queued, () -> traces.call(context, () -> repeats.run(counted, guarded)));
+        return entry.receive(call.sagaId()).submit(queued, () -> repeats.run(counted, guarded));
     }
 
     @Override
     public CompletionStage<BranchReply> forget(String participant, List<String> runs) {
         List<String> ended = SagaCall.checkRuns(runs);
-        return workers.submit(gate(), QueuedCall.forgetting(ended), () -> {
+        return entry.receive("") // belongs to no single saga
+                .submit(QueuedCall.forgetting(ended), () -> {
                     purge.forget(ended);
                     return TryReply.of(new BranchReply.Done());
                 })
@@ -174,7 +169,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
     @Override
     public WorkGate gate() {
-        return workers.served();
+        return entry.gate();
     }
 
     /**
@@ -184,7 +179,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     @Override
     public void close() {
         purge.close();
-        workers.close();
+        entry.close();
         repeats.close();
         database.release();
     }

@@ -16,7 +16,7 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.txn.core.internal.BranchTurns;
 import io.coordkit.txn.core.internal.GuardedCalls;
-import io.coordkit.txn.core.internal.ParticipantTraces;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import java.time.Duration;
 import java.util.Optional;
@@ -102,14 +102,12 @@ public final class GuardedSagaParticipantBuilder {
         runner.reserve();
         SqlExecutor database = runner.executor();
         SagaGuardTable table = new SagaGuardTable(found.dialect(), found.table(), logic.name());
-        SagaGuard guard = new SagaGuard(table, runner, client.hook(), logic, retention);
         ConnectionBudget budget = threads.isEmpty() ? database.budget() : ConnectionBudget.NONE;
         ShareLimit limit = threads.orElseGet(() -> ParticipantWorkers.limitOn(budget));
         ParticipantWorkers workers = new ParticipantWorkers(
-                logic.name(),
-                () -> new SharedPool(client.threads(), "coordkit-saga-participant", limit),
-                () -> budget,
-                true);
+                () -> new SharedPool(client.threads(), "coordkit-saga-participant", limit), () -> budget, true);
+        ParticipantEntry entry = new ParticipantEntry(logic.name(), dataSource, workers);
+        SagaGuard guard = new SagaGuard(entry, table, runner, client.hook(), logic, retention);
         SagaGuardPurge purge = new SagaGuardPurge(database, table, retention, client.threads());
         purge.start();
         return new GuardedSagaParticipant(
@@ -118,8 +116,7 @@ public final class GuardedSagaParticipantBuilder {
                 new GuardedCalls(new BranchTurns(found.dialect())),
                 new CountedRepeats(database, table, client.threads()),
                 purge,
-                workers,
-                new ParticipantTraces(dataSource, logic.name()),
+                entry,
                 database);
     }
 }

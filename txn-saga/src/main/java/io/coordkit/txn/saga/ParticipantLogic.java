@@ -7,7 +7,6 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.GuardedCalls;
 import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchReply;
 import java.io.IOException;
@@ -57,11 +56,8 @@ record ParticipantLogic<Q, R>(
     /** Returns the result as bytes; empty if the type has none. */
     Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
         Q request = request(call);
-        Optional<R> result = lend(
-                local,
-                call,
-                mark,
-                lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
+        Optional<R> result =
+                lend(local, mark, lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
         try {
             return type.result()
                     .map(codec -> Payload.of(PayloadChecks.writeReadable(
@@ -84,7 +80,7 @@ record ParticipantLogic<Q, R>(
             R result = type.result().isPresent() && row.result().isPresent()
                     ? type.result().get().read(row.result().get().toByteArray())
                     : null;
-            lend(local, call, mark, lent -> {
+            lend(local, mark, lent -> {
                 try {
                     undo.run(new ParticipantContext(call, lent), request, result);
                     return true;
@@ -97,11 +93,10 @@ record ParticipantLogic<Q, R>(
         }
     }
 
-    private static <T> T lend(
-            LocalTransaction local, SagaCall call, LocalTransaction.Mark mark, LocalTransaction.Code<T> logic)
+    private static <T> T lend(LocalTransaction local, LocalTransaction.Mark mark, LocalTransaction.Code<T> logic)
             throws SQLException {
         local.protect(mark);
-        return GuardedCalls.refusingForbidden(call, () -> local.lend(logic));
+        return local.lend(logic);
     }
 
     private static UncheckedIOException unreadable(SagaCall call, IOException cause) {

@@ -6,6 +6,7 @@ import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TryReply;
@@ -38,6 +39,7 @@ import java.util.Optional;
  * <p>Thread-safe. Source: the sub-transaction barrier of DTM.
  */
 final class SagaGuard {
+    private final ParticipantEntry entry;
     private final SagaGuardTable table;
     private final UserCodeRunner runner;
     private final UserCodeRunner plain;
@@ -47,11 +49,13 @@ final class SagaGuard {
     private final InstantSource clock = InstantSource.system();
 
     SagaGuard(
+            ParticipantEntry entry,
             SagaGuardTable table,
             UserCodeRunner runner,
             HookRunner hook,
             ParticipantLogic<?, ?> logic,
             Duration retention) {
+        this.entry = entry;
         this.table = table;
         this.runner = runner;
         this.plain = runner.withoutFramework();
@@ -76,7 +80,7 @@ final class SagaGuard {
     }
 
     private TryReply runAction(LocalTransaction local, SagaCall call) throws SQLException {
-        Optional<Payload> result = logic.act(local, call, mark(call));
+        Optional<Payload> result = entry.refusingForbidden(call, () -> logic.act(local, call, mark(call)));
         if (result.isPresent()) {
             table.storeResult(local.sql(), call, result.get());
         }
@@ -133,7 +137,10 @@ final class SagaGuard {
             Optional<SagaGuardRow> row = insertOrRead(local, call, SagaGuardRow.COMPENSATED);
             if (row.isPresent() && needsCompensation(call, row.get())) {
                 table.storeCompensated(local.sql(), call);
-                logic.compensate(local, call, mark(call), row.get());
+                entry.refusingForbidden(call, () -> {
+                    logic.compensate(local, call, mark(call), row.get());
+                    return true;
+                });
             }
             return compensated(call, row);
         });

@@ -9,6 +9,7 @@ import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs each call in one local transaction with its {@link TccGuard}, and repeats it after a deadlock. Thread-safe. */
 final class GuardedBranches implements ParticipantBranches {
     private final String name;
+    private final ParticipantEntry entry;
     private final HookRunner hook;
     private final UserCodeRunner runner;
     private final UserCodeRunner plain;
@@ -35,6 +37,7 @@ final class GuardedBranches implements ParticipantBranches {
             ParticipantRuntime runtime, UserCodeRunner runner, TccGuard<?, ?> guard, ParticipantTables found) {
         TccGuardColumns layout = found.layout();
         this.name = runtime.name();
+        this.entry = runtime.entry();
         this.hook = runtime.client().hook();
         this.runner = runner;
         this.plain = runner.withoutFramework();
@@ -67,10 +70,11 @@ final class GuardedBranches implements ParticipantBranches {
         GuardedBranches branches = new GuardedBranches(
                 runtime,
                 runner,
-                new TccGuard<>(table, steps, codecs, runtime.homes().keySet()),
+                new TccGuard<>(
+                        runtime.entry(), table, steps, codecs, runtime.homes().keySet()),
                 found);
         if (steps instanceof TccListSteps) {
-            runtime.workers()
+            runtime.entry()
                     .groupConfirms(new ListConfirms(
                             runtime,
                             runner,
@@ -130,7 +134,7 @@ final class GuardedBranches implements ParticipantBranches {
                 call.gid(),
                 () -> guard.request(call),
                 () -> call.operation() == Operation.TRY
-                        ? GuardedCalls.refusingForbidden(call, transaction)
+                        ? entry.refusingForbidden(call, transaction)
                         : transaction.run());
     }
 

@@ -1,18 +1,15 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.WorkGate;
-import io.coordkit.internal.budget.Nesting;
 import io.coordkit.internal.concurrent.CancellableStages;
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.logging.LogContext;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.PayloadReader;
-import io.coordkit.txn.core.internal.ParticipantTraces;
-import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.core.internal.TryLocks;
 import io.coordkit.txn.internal.BranchAdmins;
@@ -60,21 +57,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner, BranchAdmins {
     private final ParticipantBranches branches;
-    private final ParticipantWorkers workers;
-    private final ParticipantTraces traces;
+    private final ParticipantEntry entry;
     private final Scheduler scheduler;
     private final @Nullable TryLocks locks;
 
     /** @param locks null if tries need no locks */
     GuardedParticipant(
-            ParticipantBranches branches,
-            ParticipantWorkers workers,
-            ParticipantTraces traces,
-            Scheduler scheduler,
-            @Nullable TryLocks locks) {
+            ParticipantBranches branches, ParticipantEntry entry, Scheduler scheduler, @Nullable TryLocks locks) {
         this.branches = branches;
-        this.workers = workers;
-        this.traces = traces;
+        this.entry = entry;
         this.scheduler = scheduler;
         this.locks = locks;
     }
@@ -167,21 +158,16 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     }
 
     private CompletableFuture<TryReply> answer(BranchCall call) {
-        LogContext context = LogContext.here(call.gid());
-        WorkGate gate = workers.gateFor(call);
-        Nesting nesting = Nesting.current();
+        ParticipantEntry.Arrival arrival = entry.receive(call);
         return locks == null || call.operation() != Operation.TRY
-                ? answer(gate, call, context, null)
-                : locks.around(call, holds -> nesting.call(() -> answer(gate, call, context, holds)));
+                ? answer(arrival, call, null)
+                : locks.around(call, holds -> answer(arrival, call, holds));
     }
 
     private CompletableFuture<TryReply> answer(
-            WorkGate gate, BranchCall call, LogContext context, @Nullable MultiHold holds) {
-        return workers.submit(
-                gate,
-                QueuedCall.of(call),
-                () -> traces.call(context, () -> branches.answer(call, holds)),
-                () -> branches.isOvertaken(call));
+            ParticipantEntry.Arrival arrival, BranchCall call, @Nullable MultiHold holds) {
+        return arrival.submit(
+                QueuedCall.of(call), () -> branches.answer(call, holds), () -> branches.isOvertaken(call));
     }
 
     /** Returns false, because {@link #call} only passes the call to the participant's own threads. */
@@ -224,7 +210,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
     @Override
     public WorkGate gate() {
-        return workers.served();
+        return entry.gate();
     }
 
     /**
@@ -237,7 +223,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
         if (locks != null) {
             locks.close();
         }
-        workers.close();
+        entry.close();
         branches.close();
     }
 }

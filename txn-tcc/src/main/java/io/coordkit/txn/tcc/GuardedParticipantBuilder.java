@@ -13,7 +13,7 @@ import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
-import io.coordkit.txn.core.internal.ParticipantTraces;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.ParticipantWorkers;
 import io.coordkit.txn.core.internal.TryLockOptions;
 import io.coordkit.txn.core.internal.TryLocks;
@@ -202,10 +202,10 @@ public final class GuardedParticipantBuilder<P> {
                 ? ParticipantWorkers.limitOn(database.budget())
                 : ShareLimit.growing(ParticipantWorkers.DEFAULT_THREADS, database::connectionsInUse));
         ParticipantWorkers workers = new ParticipantWorkers(
-                name,
                 () -> new SharedPool(client.threads(), "coordkit-participant", limit.get()),
                 () -> chosen.isEmpty() && opener.runsInTransaction() ? database.budget() : ConnectionBudget.NONE,
                 opener.runsInTransaction());
+        ParticipantEntry entry = new ParticipantEntry(name, dataSource, workers);
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
         ParticipantBranches branches;
         try {
@@ -217,11 +217,11 @@ public final class GuardedParticipantBuilder<P> {
                     ttl,
                     retention,
                     Map.copyOf(homes),
-                    workers,
+                    entry,
                     scheduler));
         } catch (Throwable e) {
             scheduler.close();
-            workers.close();
+            entry.close();
             throw e;
         }
         log.info(
@@ -231,6 +231,6 @@ public final class GuardedParticipantBuilder<P> {
         TryLocks tryLocks = locking == null
                 ? null
                 : new TryLocks(locking, client.threads(), limit.get().usual(), scheduler::nanoTime);
-        return new GuardedParticipant(branches, workers, new ParticipantTraces(dataSource, name), scheduler, tryLocks);
+        return new GuardedParticipant(branches, entry, scheduler, tryLocks);
     }
 }

@@ -11,7 +11,7 @@ import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.coordinator.internal.AnswerText;
 import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
-import io.coordkit.txn.core.internal.ParticipantWorkers;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.NamedLogs;
@@ -119,7 +119,7 @@ final class ReservationSweeper {
                 runtime.stores().pollOf(runtime.client().source(), table.name()),
                 NonBlockingInquiries.of(runtime.homes(), runtime.scheduler()),
                 runtime.client().threads(),
-                call -> end(runtime.workers(), branches, call, traces),
+                call -> end(runtime.entry(), branches, call, traces),
                 runtime.ttl(),
                 // The retention counts from the deadline, and a branch may end that much earlier.
                 runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
@@ -145,10 +145,9 @@ final class ReservationSweeper {
     }
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
-    private static void end(
-            ParticipantWorkers workers, ParticipantBranches branches, BranchCall call, StackTraces traces) {
-        var unused = workers.submit(
-                        workers.served(),
+    private static void end(ParticipantEntry entry, ParticipantBranches branches, BranchCall call, StackTraces traces) {
+        var unused = entry.receive(call)
+                .submit(
                         QueuedCall.afterInquiry(call),
                         () -> branches.answer(call, null),
                         () -> branches.isOvertaken(call))

@@ -6,7 +6,7 @@ import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.SettledResults;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -70,6 +70,7 @@ import org.slf4j.LoggerFactory;
 final class TccGuard<Q, R> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
+    private final ParticipantEntry entry;
     private final TccGuardTable table;
     private final TccSteps<Q, R> steps;
     private final StepCodecs<Q, R> codecs;
@@ -77,8 +78,14 @@ final class TccGuard<Q, R> {
     private final StepHandles handles = new StepHandles();
 
     /** @param homes the names of the logs that the participant can ask for outcomes; empty if it asks none */
-    TccGuard(TccGuardTable table, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs, Set<String> homes) {
+    TccGuard(
+            ParticipantEntry entry,
+            TccGuardTable table,
+            TccSteps<Q, R> steps,
+            StepCodecs<Q, R> codecs,
+            Set<String> homes) {
         this.homes = Set.copyOf(homes);
+        this.entry = entry;
         this.table = table;
         this.steps = steps;
         this.codecs = codecs;
@@ -163,7 +170,7 @@ final class TccGuard<Q, R> {
 
     private Optional<Payload> runTry(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
             throws SQLException {
-        Optional<R> returned = GuardedCalls.refusingForbidden(
+        Optional<R> returned = entry.refusingForbidden(
                 call,
                 () -> lend(local, call, lent -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call))));
         Optional<Payload> result = codecs.write(call, returned.orElse(null));

@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.logging.SecretMasking;
-import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.concurrent.CompletionException;
@@ -40,7 +40,7 @@ public final class AnswerText {
                 "the same gid was used there before with another payload, participant or log."
                         + " Equal gids collide in one guard table, even at different participants";
             case UNSUPPORTED ->
-                refused.reason().startsWith(GuardedCalls.FORBIDDEN)
+                refused.reason().startsWith(ParticipantEntry.FORBIDDEN)
                         ? refused.reason()
                         : "it does not support this transaction; the application's log has the cause";
             case STALE_EPOCH -> "another coordinator has taken over the transaction";

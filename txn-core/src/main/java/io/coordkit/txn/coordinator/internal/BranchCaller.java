@@ -1,13 +1,11 @@
 package io.coordkit.txn.coordinator.internal;
 
-import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.admission.FairShares;
 import io.coordkit.internal.admission.ShareLimit;
-import io.coordkit.internal.budget.Nesting;
-import io.coordkit.internal.logging.LogContext;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler.Scheduled;
+import io.coordkit.txn.core.internal.CallContext;
 import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.core.internal.QueuedCall;
 import io.coordkit.txn.spi.BranchCall;
@@ -54,18 +52,12 @@ public final class BranchCaller {
      * call could not be made. A call may first have to wait for other calls to the participant. The timeout begins
      * after that. A try that waits too long is refused as busy.
      *
-     * @param context the transaction and its trace, which the endpoint passes on
-     * @param nesting the step that runs the transaction. Its calls do not queue behind those that wait for its place
+     * @param context has the timeout. Nested calls do not queue behind those that wait for their caller's permit
      * @param wanted asked right before the call; if it returns false, the call is skipped
      */
     CompletionStage<BranchReply> call(
-            BranchEndpoint endpoint,
-            BranchCall call,
-            int attempt,
-            Duration timeout,
-            LogContext context,
-            Nesting nesting,
-            BooleanSupplier wanted) {
+            BranchEndpoint endpoint, BranchCall call, int attempt, CallContext context, BooleanSupplier wanted) {
+        Duration timeout = context.limit();
         CompletableFuture<BranchReply> answer = new CompletableFuture<>();
         AtomicBoolean called = new AtomicBoolean();
         Consumer<FairShares.Place> made = permit -> {
@@ -73,8 +65,7 @@ public final class BranchCaller {
             try {
                 if (!answer.isDone() && wanted.getAsBoolean()) {
                     called.set(true);
-                    reply = context.call(() ->
-                            CallLimit.announce(timeout, () -> nesting.call(() -> deliver(endpoint, call, answer))));
+                    reply = context.call(() -> deliver(endpoint, call, answer));
                 } else {
                     answer.completeExceptionally(new CancellationException("the call is not needed any more"));
                 }
@@ -82,7 +73,7 @@ public final class BranchCaller {
                 releaseAfter(answer, reply, permit);
             }
         };
-        Object kind = List.of(call.operation(), attempt == 1, nesting.depth());
+        Object kind = List.of(call.operation(), attempt == 1, context.nesting().depth());
         FairShares shares =
                 permits.computeIfAbsent(call.participant(), any -> new FairShares(limit, threads.scheduler()));
         // Repeated calls come from the timer's thread, which must not be kept busy.

@@ -1,10 +1,10 @@
 package io.coordkit.txn.coordinator.internal;
 
-import io.coordkit.internal.budget.Nesting;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.coordinator.internal.MissingVote.Reason;
+import io.coordkit.txn.core.internal.CallContext;
 import io.coordkit.txn.core.internal.ConflictRefusals;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -44,8 +44,7 @@ final class FirstPhase {
     private static final Logger log = LoggerFactory.getLogger(FirstPhase.class);
 
     private final String gid;
-    private final LogContext context;
-    private final Nesting nesting = Nesting.current();
+    private final CallContext context;
     private final TxnOrigin origin;
     private final long endNanos;
     private final List<Operation> rounds;
@@ -66,7 +65,7 @@ final class FirstPhase {
     FirstPhase(
             LogContext context, TxnOrigin origin, long endNanos, List<Operation> rounds, CoordinatorRuntime runtime) {
         this.gid = context.gid();
-        this.context = context;
+        this.context = CallContext.here(context);
         this.origin = origin;
         this.endNanos = endNanos;
         this.rounds = rounds;
@@ -231,8 +230,8 @@ final class FirstPhase {
             BranchCall call = new BranchCall(
                     gid, branch.id(), branch.participant(), operation, attempt, origin, branch.payload(), "");
             runtime.caller()
-                    .call(endpoint, call, attempt, timeout, context, nesting, () -> begins(attempt))
-                    .whenComplete((reply, failure) -> context.run(() -> answered(attempt, reply, failure)));
+                    .call(endpoint, call, attempt, context.withLimit(timeout), () -> begins(attempt))
+                    .whenComplete((reply, failure) -> context.trace().run(() -> answered(attempt, reply, failure)));
         }
 
         /**

@@ -1,9 +1,9 @@
 package io.coordkit.txn.coordinator.internal;
 
-import io.coordkit.internal.budget.Nesting;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
+import io.coordkit.txn.core.internal.CallContext;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.FailureText;
@@ -48,8 +48,7 @@ final class SecondPhase {
     private static final Logger log = LoggerFactory.getLogger(SecondPhase.class);
 
     private final TxnRecord transaction;
-    private final LogContext context;
-    private final Nesting nesting = Nesting.current();
+    private final CallContext context;
     private final CoordinatorRuntime runtime;
     private final Runnable acknowledged;
     private final Runnable lost;
@@ -80,7 +79,7 @@ final class SecondPhase {
             Runnable lost,
             Consumer<SecondPhase> givenUp) {
         this.transaction = transaction;
-        this.context = new LogContext(transaction.gid(), traceparent);
+        this.context = CallContext.here(new LogContext(transaction.gid(), traceparent));
         this.runtime = runtime;
         this.acknowledged = acknowledged;
         this.lost = lost;
@@ -130,8 +129,8 @@ final class SecondPhase {
                 branch.payload(),
                 transaction.reason());
         runtime.caller()
-                .call(endpoint, call, attempt, runtime.callTimeout(), context, nesting, () -> !stopped)
-                .whenComplete((reply, failure) -> context.run(() -> answered(branch, attempt, reply, failure)));
+                .call(endpoint, call, attempt, context.withLimit(runtime.callTimeout()), () -> !stopped)
+                .whenComplete((reply, failure) -> context.trace().run(() -> answered(branch, attempt, reply, failure)));
     }
 
     private void answered(TxnBranch branch, int attempt, @Nullable BranchReply reply, @Nullable Throwable failure) {

@@ -1,18 +1,14 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.pool.NoConnectionException;
-import io.coordkit.jdbc.internal.runner.LentConnection;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
-import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.internal.FailureText;
-import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,9 +20,6 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the calls of one guarded participant, and repeats a call after a deadlock or a lock timeout. Thread-safe. */
 public final class GuardedCalls {
-    /** The beginning of the reason of {@link #refusingForbidden}. The rest names the cause and the remedy. */
-    public static final String FORBIDDEN = "its code did something forbidden: ";
-
     private static final Logger logger = LoggerFactory.getLogger(GuardedCalls.class);
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_TURN_WAIT = Duration.ofSeconds(1);
@@ -70,24 +63,6 @@ public final class GuardedCalls {
                         + " for a locked row. A row that stays locked can delay all its calls for that long. Add "
                         + wait.remedy()
                         + " to the URL of the pool, or set that limit for the account");
-    }
-
-    /**
-     * Runs business logic that may refuse. If it does something forbidden, such as a commit, the call is refused too. The
-     * caller would repeat a failed call, and every repetition would fail again.
-     */
-    public static <T> T refusingForbidden(Object call, Statements.Call<T> logic) throws SQLException {
-        try {
-            return logic.run();
-        } catch (RuntimeException | SQLException e) {
-            Optional<String> forbidden = LentConnection.forbidden(e);
-            if (e instanceof RefusedException || forbidden.isEmpty()) {
-                throw e;
-            }
-            logger.error(
-                    "{} failed, because {}{}. {}", call, FORBIDDEN, forbidden.get(), Runbook.APPLICATION_CODE.see(), e);
-            throw new RefusedException(BranchReply.Code.UNSUPPORTED, FORBIDDEN + forbidden.get());
-        }
     }
 
     /**

@@ -8,9 +8,7 @@ import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.budget.BudgetPlace;
 import io.coordkit.internal.budget.BudgetShare;
 import io.coordkit.internal.budget.ConnectionBudget;
-import io.coordkit.internal.budget.Nesting;
 import io.coordkit.txn.ParticipantBusyException;
-import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -29,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which one guarded participant runs its calls, and their end at a close. The kinds of calls get
+ * The threads on which one participant runs the calls of its {@link ParticipantEntry}. The kinds of calls get
  * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and keeps no
  * thread. Thread-safe.
  */
@@ -43,8 +41,6 @@ public final class ParticipantWorkers {
     private final Supplier<SharedPool> opener;
     private final Supplier<ConnectionBudget> budget;
     private final boolean callsLockTheirRow;
-    private final WorkGate served;
-    private final WorkGate ownTries;
     private final ConcurrentMap<Object, Job> jobs = new ConcurrentHashMap<>();
 
     private final Map<Object, BudgetShare> shares = new ConcurrentHashMap<>();
@@ -61,15 +57,10 @@ public final class ParticipantWorkers {
      * @param callsLockTheirRow whether a cancel would only wait for the running try of its branch
      */
     public ParticipantWorkers(
-            String participant,
-            Supplier<SharedPool> opener,
-            Supplier<ConnectionBudget> budget,
-            boolean callsLockTheirRow) {
+            Supplier<SharedPool> opener, Supplier<ConnectionBudget> budget, boolean callsLockTheirRow) {
         this.opener = opener;
         this.budget = budget;
         this.callsLockTheirRow = callsLockTheirRow;
-        this.served = WorkGate.forStartedWork("Participant '" + participant + "'");
-        this.ownTries = WorkGate.forCallers("Participant '" + participant + "'");
     }
 
     /** The default for calls that hold a connection. More threads would only wait for the budget. */
@@ -86,47 +77,22 @@ public final class ParticipantWorkers {
         return pool;
     }
 
-    /** Lets first attempts of confirms share a transaction if they wait at the same time. */
-    public void groupConfirms(SharedConfirms confirms) {
+    void groupConfirms(SharedConfirms confirms) {
         confirmGroups = new ConfirmGroups(confirms, task -> threads(0).execute(Operation.CONFIRM, task));
     }
 
-    /** The gate of all calls except the application's own tries. */
-    public WorkGate served() {
-        return served;
-    }
-
-    /** Returns the gate for the call that this thread passes to the participant. */
-    public WorkGate gateFor(BranchCall call) {
-        if (call.operation() != Operation.TRY || ServedCalls.isServing()) {
-            return served;
-        }
-        served.markAwaited(); // the confirm follows
-        return ownTries;
-    }
-
-    /** Runs the work for a call on one of the threads. Cancelling the result leaves the call's turn to its repeat. */
-    public CompletableFuture<TryReply> submit(WorkGate gate, QueuedCall call, Supplier<TryReply> work) {
-        return submit(gate, call, work, () -> false);
-    }
-
-    /**
-     * As above, for a call that may hang in an outside service.
-     *
-     * @param isOvertaken says whether a repeat must run although this call still does. It may ask the database
-     */
-    public CompletableFuture<TryReply> submit(
-            WorkGate gate, QueuedCall call, Supplier<TryReply> work, BooleanSupplier isOvertaken) {
+    /** See {@link ParticipantEntry.Arrival#submit(QueuedCall, Supplier, BooleanSupplier)}. */
+    CompletableFuture<TryReply> submit(
+            WorkGate gate, CallContext context, QueuedCall call, Supplier<TryReply> work, BooleanSupplier isOvertaken) {
         WorkGate.Pass pass = gate.tryEnter().orElse(null);
         if (pass == null) {
             return CompletableFuture.failedFuture(call.closed());
         }
-        Job job = new Job(call, pass, work, isOvertaken);
+        Job job = new Job(call, context, pass, work, isOvertaken);
         Job same = jobs.putIfAbsent(call.key(), job);
         if (same != null) {
             pass.close();
-            Nesting nesting = Nesting.current();
-            return answerOf(same, () -> nesting.call(() -> submit(gate, call, work, isOvertaken)));
+            return answerOf(same, () -> submit(gate, context, call, work, isOvertaken));
         }
         Job undone = call.undoes().map(jobs::get).orElse(null);
         if (undone != null && !undone.end(undone::cancelled) && callsLockTheirRow) {
@@ -173,17 +139,25 @@ public final class ParticipantWorkers {
 
     private final class Job implements ConfirmGroups.Member {
         private final QueuedCall call;
+        private final CallContext context;
         private final WorkGate.Pass pass;
         private final Supplier<TryReply> work;
         private final BooleanSupplier isOvertaken;
         private final CompletableFuture<TryReply> answer = new CompletableFuture<>();
         private final AtomicBoolean hasBegun = new AtomicBoolean();
-        private final int depth = Nesting.current().depth();
+        private final int depth;
         private final long arrived = System.nanoTime();
 
-        Job(QueuedCall call, WorkGate.Pass pass, Supplier<TryReply> work, BooleanSupplier isOvertaken) {
+        Job(
+                QueuedCall call,
+                CallContext context,
+                WorkGate.Pass pass,
+                Supplier<TryReply> work,
+                BooleanSupplier isOvertaken) {
             this.isOvertaken = isOvertaken;
             this.call = call;
+            this.context = context;
+            this.depth = context.nesting().depth();
             this.pass = pass;
             this.work = work;
         }
@@ -212,7 +186,7 @@ public final class ParticipantWorkers {
                 return;
             }
             try (BudgetPlace place = awaitPlace().orElse(null)) {
-                end(() -> place == null ? refuse(pass.isExpired()) : place.run(this::run));
+                end(() -> place == null ? refuse(pass.isExpired()) : context.call(() -> place.run(this::run)));
             }
         }
 
@@ -282,12 +256,8 @@ public final class ParticipantWorkers {
         }
     }
 
-    /** Closes as {@link WorkGate} describes. */
-    public void close() {
-        WorkGate.close(List.of(served, ownTries), WorkGate.GRACE);
-        synchronized (this) {
-            isClosed = true;
-            threads.values().forEach(SharedPool::shutDown);
-        }
+    synchronized void shutDown() {
+        isClosed = true;
+        threads.values().forEach(SharedPool::shutDown);
     }
 }

@@ -70,7 +70,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
         return left.isNegative() ? WAIT_WITHOUT_CLOCK : Duration.ofMillis(left.toMillis() / 2);
     }
 
-    private static boolean isNewWork(BranchCall call) {
+    static boolean isNewWork(BranchCall call) {
         return call.operation() == Operation.TRY || call.operation() == Operation.CAN_COMMIT;
     }
 

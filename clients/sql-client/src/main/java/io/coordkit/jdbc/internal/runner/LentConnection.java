@@ -3,21 +3,19 @@ package io.coordkit.jdbc.internal.runner;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Array;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -45,8 +43,6 @@ public final class LentConnection {
     /** The types of objects that use a connection. Subtypes come before their supertypes. */
     private static final List<Class<?>> WRAPPED = List.of(
             CallableStatement.class, PreparedStatement.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
-
-    private static final String NO_CONNECTION = "08003";
 
     private static final Logger log = LoggerFactory.getLogger(LentConnection.class);
 
@@ -78,7 +74,8 @@ public final class LentConnection {
         this.owner = owner;
         this.showsDriver = showsDriver;
         this.connection = (Connection) proxy(Connection.class, new Lent(session, null, null, false));
-        this.driver = new LentPgDriver(session, connection, keeper, this::whileLent);
+        this.driver =
+                new LentPgDriver(session, keeper, (type, target) -> proxy(type, new Lent(target, null, null, false)));
     }
 
     /** The connection for the code that must not end the transaction. */
@@ -93,7 +90,8 @@ public final class LentConnection {
     public static Optional<String> forbidden(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .filter(SQLFeatureNotSupportedException.class::isInstance)
-                .map(Throwable::getMessage)
+                .map(each -> Objects.requireNonNullElse(
+                        each.getMessage(), "the driver does not support one of its calls (" + each + ")"))
                 .findFirst();
     }
 
@@ -143,7 +141,7 @@ public final class LentConnection {
                 case "isClosed" -> true;
                 case "isActive" -> false; // of a COPY
                 default ->
-                    throw refusal(
+                    throw DriverCalls.refusal(
                             method,
                             "The connection of transaction '" + keeper.name()
                                     + "' is unavailable: the transaction's body has returned");
@@ -182,7 +180,8 @@ public final class LentConnection {
     }
 
     private static Object proxy(Class<?> type, Lent lent) {
-        return Proxy.newProxyInstance(LentConnection.class.getClassLoader(), new Class<?>[] {type}, lent);
+        Class<?> loaded = DriverCalls.isJdbc(type) ? LentConnection.class : type;
+        return Proxy.newProxyInstance(loaded.getClassLoader(), new Class<?>[] {type}, lent);
     }
 
     /** Wraps the connection, or an object that the connection has created. */
@@ -209,11 +208,26 @@ public final class LentConnection {
             return switch (method.getName()) {
                 case "equals" -> arguments != null && proxy == arguments[0];
                 case "hashCode" -> System.identityHashCode(proxy);
-                case "toString" -> target + ", lent to transaction '" + keeper.name() + "'";
-                case "close" ->
-                    target instanceof Connection ? null : close(method, arguments); // allowed after takeBack, too
-                default -> whileLent(method, () -> inTime(proxy, method, arguments));
+                // The text of an array is its value.
+                case "toString" ->
+                    target + (target instanceof Array ? "" : ", lent to transaction '" + keeper.name() + "'");
+                default -> DriverCalls.declared(method, () -> dispatch(proxy, method, arguments));
             };
+        }
+
+        private @Nullable Object dispatch(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+            if (!DriverCalls.isJdbc(method.getDeclaringClass())) {
+                return whileLent(
+                        method, () -> lent(proxy, driver.invoke(proxy, target, method, arguments), null, false));
+            }
+            // These two kinds of calls are allowed after takeBack, too.
+            if (method.getName().equals("close")) {
+                return target instanceof Connection ? null : close(method, arguments);
+            }
+            if (target instanceof Array && !method.getName().equals("getResultSet")) {
+                return DriverCalls.invoke(target, method, arguments);
+            }
+            return whileLent(method, () -> inTime(proxy, method, arguments));
         }
 
         private @Nullable Object inTime(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
@@ -322,17 +336,14 @@ public final class LentConnection {
         }
 
         private @Nullable Object ofDriver(Method method, Object @Nullable [] arguments) throws SQLException {
-            try {
-                return method.invoke(target, arguments);
-            } catch (ReflectiveOperationException e) {
-                if (e.getCause() instanceof SQLException failure) {
-                    throw failure;
+            for (int i = 0; arguments != null && i < arguments.length; i++) {
+                if (arguments[i] instanceof Array array
+                        && array instanceof Proxy
+                        && Proxy.getInvocationHandler(array) instanceof Lent wrapper) {
+                    arguments[i] = wrapper.target; // drivers expect their own class
                 }
-                if (e.getCause() instanceof Error error) {
-                    throw error;
-                }
-                throw e.getCause() instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
             }
+            return DriverCalls.invoke(target, method, arguments);
         }
 
         private @Nullable Object lent(Object proxy, @Nullable Object answer, @Nullable String sql, boolean watch) {
@@ -344,6 +355,9 @@ public final class LentConnection {
             }
             if (answer instanceof Statement made) {
                 open.add(made);
+            }
+            if (answer instanceof Array && !showsDriver) { // its result set leads to the connection
+                return proxy(Array.class, new Lent(answer, proxy, null, false));
             }
             for (Class<?> type : WRAPPED) {
                 if (answer != null && type.isInstance(answer)) {
@@ -377,11 +391,5 @@ public final class LentConnection {
         }
         boolean takesSql = name.startsWith("execute") || name.startsWith("prepare") || name.equals("addBatch");
         return takesSql && arguments != null && arguments[0] instanceof String sql ? sql : null;
-    }
-
-    private static SQLException refusal(Method method, String reason) {
-        return Arrays.asList(method.getExceptionTypes()).contains(SQLClientInfoException.class)
-                ? new SQLClientInfoException(reason, NO_CONNECTION, Map.of())
-                : new SQLException(reason, NO_CONNECTION);
     }
 }

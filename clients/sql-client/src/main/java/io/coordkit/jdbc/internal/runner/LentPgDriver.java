@@ -1,21 +1,19 @@
 package io.coordkit.jdbc.internal.runner;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The interfaces of PostgreSQL's driver on a borrowed connection, mainly for {@code COPY}. Only listed methods are
  * allowed, because others run SQL or return objects that could not be taken back. The driver's types are found by
- * their names, because Coordkit is not compiled against the driver. As thread-safe as the connection.
+ * their names, because Coordkit is not compiled against the driver. {@link LentConnection} wraps all objects, and passes
+ * the driver's own methods to this class. As thread-safe as the connection.
  */
 final class LentPgDriver {
     private static final String BASE = "org.postgresql.core.BaseConnection";
@@ -31,28 +29,18 @@ final class LentPgDriver {
             "getStandardConformingStrings");
 
     private final Connection session;
-    private final Connection lent;
     private final CommitBlocker guard;
-    private final Loan loan;
+    private final BiFunction<Class<?>, Object, Object> lend;
     /** The driver allows one COPY at a time on a connection. */
     private volatile @Nullable Copy latest;
 
-    /** The time during which the connection is lent. */
-    @FunctionalInterface
-    interface Loan {
-        /** Runs a call of the given method, unless the connection has been taken back. */
-        @Nullable
-        Object during(Method method, CommitBlocker.Call call) throws Throwable;
-    }
-
     private record Copy(Class<?> type, Object operation) {}
 
-    /** @param lent the wrapper of the session, which handles the methods of JDBC */
-    LentPgDriver(Connection session, Connection lent, CommitBlocker guard, Loan loan) {
+    /** @param lend wraps an object as the given interface */
+    LentPgDriver(Connection session, CommitBlocker guard, BiFunction<Class<?>, Object, Object> lend) {
         this.session = session;
-        this.lent = lent;
         this.guard = guard;
-        this.loan = loan;
+        this.lend = lend;
     }
 
     /** Whether {@link #as} can return an object of this type. */
@@ -61,42 +49,40 @@ final class LentPgDriver {
     }
 
     /** Returns the borrowed connection as one of the driver's interfaces. */
-    Object as(Class<?> type) throws SQLException, ClassNotFoundException {
-        Class<?> base = driverType(type, BASE);
-        Object driver = session.unwrap(base);
-        return proxy(base, (proxy, method, arguments) -> {
-            if (method.getDeclaringClass().isInstance(lent)) {
-                return invoke(lent, method, arguments);
-            }
-            return loan.during(method, () -> switch (method.getName()) {
-                case "getCopyAPI" -> method.getReturnType().getConstructor(base).newInstance(proxy);
-                case "getQueryExecutor" -> executor(method.getReturnType(), call(driver, method, arguments));
-                default -> harmless(driver, method, arguments);
-            });
-        });
+    Object as(Class<?> type) throws ClassNotFoundException {
+        return lend.apply(driverType(type, BASE), session);
     }
 
-    /** The driver's {@code CopyManager} starts each COPY through this object. */
-    private Object executor(Class<?> type, @Nullable Object real) {
-        Object executor = Objects.requireNonNull(real);
-        return proxy(
-                type,
-                (proxy, method, arguments) -> loan.during(method, () -> {
-                    if (!method.getName().equals("startCopy")) {
-                        return harmless(executor, method, arguments);
-                    }
-                    String sql = (String) arguments[0];
-                    CommitBlocker.Call start = () -> call(executor, method, arguments);
-                    Object operation = guard.mustWatch(sql) ? guard.watched(start) : start.run();
-                    return operation == null ? null : copy(method.getReturnType(), operation);
-                }));
+    /** Runs a method that is not part of JDBC, or refuses it. */
+    @Nullable
+    Object invoke(Object proxy, Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        Class<?> declaring = method.getDeclaringClass();
+        if (declaring.getPackageName().equals("org.postgresql.copy")) {
+            return call(target, method, arguments);
+        }
+        Object driver = target instanceof Connection ? session.unwrap(declaring) : target;
+        Class<?> result = method.getReturnType();
+        return switch (method.getName()) {
+            case "getCopyAPI" ->
+                result.getConstructor(driverType(declaring, BASE)).newInstance(proxy);
+            case "getQueryExecutor" -> lend.apply(result, Objects.requireNonNull(call(driver, method, arguments)));
+            case "startCopy" -> startCopy(driver, method, Objects.requireNonNull(arguments));
+            default -> harmless(driver, method, arguments);
+        };
+    }
+
+    /** The driver's {@code CopyManager} starts each COPY with this call. */
+    private @Nullable Object startCopy(Object executor, Method method, Object[] arguments) throws Throwable {
+        CommitBlocker.Call start = () -> call(executor, method, arguments);
+        Object operation = guard.mustWatch((String) arguments[0]) ? guard.watched(start) : start.run();
+        return operation == null ? null : copy(method.getReturnType(), operation);
     }
 
     private Object copy(Class<?> common, Object operation) throws ClassNotFoundException {
         Class<?> in = driverType(common, "org.postgresql.copy.CopyIn");
         Class<?> type = in.isInstance(operation) ? in : driverType(common, "org.postgresql.copy.CopyOut");
         latest = new Copy(type, operation);
-        return proxy(type, (proxy, method, arguments) -> loan.during(method, () -> call(operation, method, arguments)));
+        return lend.apply(type, operation);
     }
 
     /**
@@ -129,44 +115,13 @@ final class LentPgDriver {
 
     private @Nullable Object call(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
         try {
-            return invoke(target, method, arguments);
+            return DriverCalls.invoke(target, method, arguments);
         } catch (SQLException e) {
             throw guard.failed(e);
         }
     }
 
-    private static @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments)
-            throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw Objects.requireNonNullElse(e.getCause(), e);
-        }
-    }
-
     private static Class<?> driverType(Class<?> known, String name) throws ClassNotFoundException {
         return Class.forName(name, false, known.getClassLoader());
-    }
-
-    private static Object proxy(Class<?> type, InvocationHandler handler) {
-        InvocationHandler whole = (proxy, method, arguments) -> switch (method.getName()) {
-            case "equals" -> proxy == arguments[0];
-            case "hashCode" -> System.identityHashCode(proxy);
-            case "toString" -> "borrowed " + type.getSimpleName();
-            default -> declared(method, () -> handler.invoke(proxy, method, arguments));
-        };
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, whole);
-    }
-
-    /** Some methods of the driver declare no {@link SQLException}, so their refusal must be unchecked. */
-    private static @Nullable Object declared(Method method, CommitBlocker.Call call) throws Throwable {
-        try {
-            return call.run();
-        } catch (SQLException e) {
-            if (Stream.of(method.getExceptionTypes()).anyMatch(type -> type.isInstance(e))) {
-                throw e;
-            }
-            throw new IllegalStateException(e.getMessage(), e);
-        }
     }
 }
