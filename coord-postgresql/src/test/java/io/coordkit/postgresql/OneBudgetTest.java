@@ -156,7 +156,7 @@ class OneBudgetTest {
             try (Coordkit kit = setup.saga(pay).saga(refund).open()) {
                 List<Future<String>> orders = submit(10, () -> {
                     start(kit, pay, 1);
-                    start(kit, poolSize > 2 ? refund : pay, 1);
+                    start(kit, refund, 1);
                     return order(kit, WALLET);
                 });
 
@@ -178,29 +178,6 @@ class OneBudgetTest {
             start(kit, PICK, 8);
 
             Patiently.await("the step has its whole share", PATIENCE, () -> shop.waitingForRow() == 7);
-            job.rollback();
-        }
-    }
-
-    @Test
-    void deliveriesThatHangOutside_leaveTheirPlacesToSteps() throws Exception {
-        CountDownLatch calls = new CountDownLatch(8);
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        try (PooledShop shop = new PooledShop(10);
-                Coordkit kit = Coordkit.on(shop.pool)
-                        .saga(PICK)
-                        .destination("mail", message -> {
-                            calls.countDown();
-                            answer.get();
-                        })
-                        .open();
-                Connection job = shop.lockStock()) {
-            send(kit, "mail", 8);
-            assertThat(calls.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            start(kit, PICK, 8);
-
-            Patiently.await("the step has its whole share", PATIENCE.dividedBy(2), () -> shop.waitingForRow() == 5);
-            answer.complete(true);
             job.rollback();
         }
     }

@@ -145,15 +145,12 @@ public final class ConnectionBudget {
         if (ofKind > 0) {
             return used < (isNested ? limits.most() : limits.usual()) && ofKind < limits.perKind();
         }
-        return used < limits.most() || mayPassStalled(place, used, limits);
+        return used < limits.most() || mayPassStalled(place);
     }
 
-    /** A single place would let one locked row stop everything, so it has this exception without a spare connection. */
-    private boolean mayPassStalled(BudgetPlace place, int used, BudgetLimits limits) {
+    /** Without a spare connection, the step would take the one that a nested call of the stalled steps may need. */
+    private boolean mayPassStalled(BudgetPlace place) {
         long now = System.nanoTime();
-        if (limits.most() == 1) {
-            return used == 1 && running.stream().allMatch(each -> each.isStalled(now));
-        }
         return !place.share.isOpaque
                 && pool != null
                 && pool.hasSpareForSteps()
