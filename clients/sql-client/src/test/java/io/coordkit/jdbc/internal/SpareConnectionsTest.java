@@ -3,10 +3,12 @@ package io.coordkit.jdbc.internal;
 import static io.coordkit.jdbc.internal.TestDatabase.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alibaba.druid.pool.DruidDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
+import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.DriverConnection;
 import io.coordkit.jdbc.internal.pool.RawConnection;
@@ -64,6 +66,9 @@ class SpareConnectionsTest {
         if (product.equals("HikariCP")) {
             return closeLater(database.hikari(size));
         }
+        if (product.equals("Druid")) {
+            return closeLater(database.druid(size));
+        }
         if (product.equals("Tomcat")) {
             var tomcat = database.tomcat(size);
             opened.add(tomcat::close);
@@ -99,7 +104,7 @@ class SpareConnectionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HikariCP", "Tomcat", "DBCP", "Agroal", "Agroal with metrics"})
+    @ValueSource(strings = {"HikariCP", "Tomcat", "DBCP", "Druid", "Agroal", "Agroal with metrics"})
     void exhaustedPool_stillServesEveryCall(String product) throws Exception {
         TestDatabase database = TestDatabase.of(Kind.H2);
         DataSource pool = pool(product, database, 8);
@@ -311,5 +316,15 @@ class SpareConnectionsTest {
         } else {
             assertWritesArrive(renewals, 1);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "stat, true"})
+    void druidWithAFilter_mayPrepareConnectionsForTheirThread(String filters, boolean isWrapped) throws SQLException {
+        DruidDataSource pool = closeLater(TestDatabase.of(Kind.H2).druid(8));
+        pool.setFilters(filters);
+
+        assertThat(reserved(pool, ConnectionUse.USER_CODE).facts().has(Fact.WRAPPED))
+                .isEqualTo(isWrapped);
     }
 }

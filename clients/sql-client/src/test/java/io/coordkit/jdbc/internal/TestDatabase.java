@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import com.alibaba.druid.pool.DruidDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
@@ -59,6 +60,14 @@ record TestDatabase(String url) {
         pool.setJdbcUrl(url);
         pool.setMinimumIdle(0);
         pool.setMaximumPoolSize(size);
+        return pool;
+    }
+
+    /** By default, a borrower waits for ever in this pool. */
+    DruidDataSource druid(int size) {
+        DruidDataSource pool = new DruidDataSource();
+        pool.setUrl(url);
+        pool.setMaxActive(size);
         return pool;
     }
 

@@ -74,6 +74,16 @@ public final class KnownPool {
                     "getDefaultSchema",
                     "isClosed",
                     true),
+            new Kind(
+                    "com.alibaba.druid.pool.DruidDataSource",
+                    "getMaxActive",
+                    "",
+                    "getActiveCount",
+                    "getPoolingCount",
+                    "getNotEmptyWaitThreadCount",
+                    "",
+                    "isClosed",
+                    false),
             // Without metrics, Agroal reports no load, like a pool whose size the user has set.
             new Kind(
                     "io.agroal.pool.DataSource",
@@ -104,8 +114,10 @@ public final class KnownPool {
         this.joinsJta = ask(OF_AGROAL + "transactionIntegration")
                 .filter(each -> !each.getClass().getName().startsWith("io.agroal.api."))
                 .isPresent();
-        this.hasInterceptors =
-                ask("getPoolInterceptors").filter(all -> !List.of().equals(all)).isPresent();
+        this.hasInterceptors = ask("getPoolInterceptors")
+                .or(() -> ask("getProxyFilters"))
+                .filter(all -> !List.of().equals(all))
+                .isPresent();
         IntSupplier returned = getter(kind.load() + kind.idle());
         IntSupplier waiting = kind.waiting().isEmpty() ? () -> 0 : getter(kind.load() + kind.waiting());
         // A connection counts as idle on its way to a waiting borrower.
@@ -162,7 +174,7 @@ public final class KnownPool {
         return pool.target();
     }
 
-    /** Whether the data source is the pool itself, without interceptors. Only then are its connections the same for every thread. */
+    /** Whether the data source is the pool itself, without filters. Only then does it treat all threads alike. */
     public boolean isExactly(DataSource source) {
         return source.getClass() == pool.type() && !hasInterceptors;
     }
