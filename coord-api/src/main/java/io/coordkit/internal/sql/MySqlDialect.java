@@ -593,9 +593,10 @@ enum MySqlDialect implements Dialect {
                         + " AND action_statement LIKE '%@%'"
                         + " UNION ALL SELECT routine_definition FROM information_schema.routines"
                         + " WHERE routine_schema = DATABASE() AND COALESCE(routine_definition, '@') LIKE '%@%'");
-        return definitions.stream()
+        Stream<String> read = definitions.stream()
                 .flatMap(code -> VARIABLE.matcher(code).results())
-                .map(found -> found.group(1).isEmpty() ? "CONNECTION_ID()" : found.group())
+                .map(found -> found.group(1).isEmpty() ? "CONNECTION_ID()" : found.group());
+        return Stream.concat(read, MySqlUserVariables.forHiddenTriggers(sql).stream())
                 .distinct()
                 .toList();
     }
