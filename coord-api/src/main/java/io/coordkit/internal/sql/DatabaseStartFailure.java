@@ -3,6 +3,8 @@ package io.coordkit.internal.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import java.sql.SQLException;
+import java.util.stream.Stream;
 
 /**
  * Converts a failure to open a database into an exception with a clear message. If a user must change something, the
@@ -25,10 +27,47 @@ public final class DatabaseStartFailure {
             }
         }
         String reason = SqlFailureKind.reason(failure);
+        if (isFromShardingSphere(failure)) { // the usual remedy would blame the tables
+            return unparsed(database, reason, failure);
+        }
         return SqlFailureKind.of(failure)
                 .remedy()
                 .<CoordException>map(remedy ->
                         new ConfigurationException(database + " cannot be used: " + reason + ". " + remedy, failure))
                 .orElseGet(() -> new BackendUnreachableException(database + " did not answer: " + reason, failure));
+    }
+
+    /**
+     * As {@link #of}, for an unchecked exception. A data source that parses SQL may throw one for a statement that it does
+     * not know. Coordkit's own exceptions are returned as they are.
+     */
+    public static RuntimeException ofUnchecked(String database, RuntimeException failure) {
+        if (failure.getCause() instanceof SQLException) {
+            return of(database, failure);
+        }
+        String ours = CoordException.class.getPackageName();
+        return Stream.of(failure.getStackTrace())
+                .map(StackTraceElement::getClassName)
+                .takeWhile(type -> !type.startsWith(ours))
+                .filter(type -> !type.matches("(java|jdk|sun)\\..*"))
+                .findFirst()
+                .<RuntimeException>map(thrower -> unparsed(
+                        database, thrower + " has thrown " + failure.getClass().getSimpleName(), failure))
+                .orElse(failure);
+    }
+
+    private static boolean isFromShardingSphere(Throwable failure) {
+        return SqlFailureKind.of(failure) == SqlFailureKind.BAD_STATEMENT
+                && SqlFailureKind.cause(failure)
+                        .flatMap(sql -> Stream.of(sql.getStackTrace()).findFirst())
+                        .filter(thrower -> thrower.getClassName().startsWith("org.apache.shardingsphere."))
+                        .isPresent();
+    }
+
+    private static ConfigurationException unparsed(String database, String reason, Throwable failure) {
+        return new ConfigurationException(
+                database + " cannot be used: " + reason + ". If your data source parses SQL, as ShardingSphere does,"
+                        + " give Coordkit a pool that connects directly to one database",
+                failure);
     }
 }

@@ -96,7 +96,7 @@ public final class SqlClient {
         } catch (SQLException e) {
             throw DatabaseStartFailure.of(database, e);
         } catch (RuntimeException e) {
-            throw e.getCause() instanceof SQLException ? DatabaseStartFailure.of(database, e) : e;
+            throw DatabaseStartFailure.ofUnchecked(database, e);
         }
     }
 
