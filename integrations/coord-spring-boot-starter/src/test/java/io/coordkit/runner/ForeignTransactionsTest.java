@@ -113,6 +113,34 @@ class ForeignTransactionsTest {
     }
 
     @Test
+    void failedWorkOnTheManagersConnection_preventsTheCommitOfAWrappersTransaction() throws Exception {
+        Server server = Server.POSTGRESQL;
+        try (Shop shop = new Shop(
+                Stack.JPA_PREPARED,
+                server,
+                server.create(),
+                "",
+                Map.of(),
+                ForeignTransactionsTest::dynamic,
+                any -> {})) {
+            Inbox inbox = shop.kit.outbox().inbox("orders");
+            String account = shop.account();
+            String transaction = LocalTxUtil.startTransaction();
+            Throwable ofWork = catchThrowable(() -> inbox.once("order-1", connection -> {
+                shop.execute(connection, Shop.update(account));
+                throw new IllegalStateException("half done");
+            }));
+            Throwable ofCommit = catchThrowable(() -> LocalTxUtil.commit(transaction));
+
+            assertThat(ofWork).hasMessage("half done");
+            assertThat(changed(shop.outside)).isEmpty();
+            assertThat(ofCommit).isNotNull();
+            assertThat(inbox.once("order-1", connection -> shop.change(connection, account)))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void jtaTransactionOfSpring_isSuspendedAndResumed(@TempDir Path folder) throws Exception {
         System.setProperty("com.atomikos.icatch.log_base_dir", folder.toString());
         System.setProperty("com.atomikos.icatch.tm_unique_name", "shop");

@@ -12,6 +12,7 @@ import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.jdbc.internal.search.ConnectionSearch;
+import io.coordkit.jdbc.internal.search.WrapperTransaction;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
@@ -39,6 +40,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     private @Nullable ManagerConnection adopted;
     private @Nullable T result;
+
+    /** Whether the adopted connection may be back in its pool. */
+    private volatile boolean isRestored;
 
     NewTransaction(
             UserCodeRunner runner, String name, UserCodeRunner.Work<T> work, @Nullable CallerConnections caller) {
@@ -189,6 +193,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     public void ended(boolean isCommitted) {
         if (adopted != null && !attempts.isEmpty()) { // on a lent connection, Coordkit has seen the end itself
             local().end().reported(isCommitted);
+            if (!isCommitted && !isRestored) {
+                WrapperTransaction.enforceRollback(adopted.connection());
+            }
         }
     }
 
@@ -198,6 +205,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
             attempts.forEach(LocalTransaction::takeBack);
             adopted.reset(work.setting());
             adopted.restore();
+            isRestored = true;
         }
     }
 

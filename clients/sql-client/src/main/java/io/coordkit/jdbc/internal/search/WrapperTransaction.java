@@ -8,12 +8,13 @@ import io.coordkit.jdbc.internal.pool.DriverConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import org.slf4j.LoggerFactory;
 
 /**
  * A transaction that a wrapper of the pool manages itself, as for {@code @DSTransactional}. The wrapper lends its
  * connection to all code on that thread, and ignores or refuses the calls that would end the transaction. Stateless.
  */
-final class WrapperTransaction {
+public final class WrapperTransaction {
     private WrapperTransaction() {}
 
     /** Whether a connection without auto-commit belongs to such a transaction. Any other transaction on it is ended. */
@@ -49,6 +50,25 @@ final class WrapperTransaction {
                 DriverConnection.abort(connection);
             }
             throw e;
+        }
+    }
+
+    /**
+     * Call this after a transaction manager has rolled back. If the wrapper has ignored that, the connection is ended, so
+     * that the wrapper cannot commit half of the work. A savepoint would cost every call a round trip.
+     */
+    public static void enforceRollback(Connection connection) {
+        try {
+            if (!connection.isClosed() && !connection.getAutoCommit() && holds(connection)) {
+                DriverConnection.abort(connection);
+                LoggerFactory.getLogger(WrapperTransaction.class)
+                        .warn(
+                                "The data source has ignored the rollback of once or inTransaction, because it has a"
+                                        + " transaction of its own, as with @DSTransactional. Its connection is closed, so that"
+                                        + " nothing of that transaction commits. Let the exception pass, and repeat the transaction");
+            }
+        } catch (SQLException lost) {
+            DriverConnection.abort(connection);
         }
     }
 }
