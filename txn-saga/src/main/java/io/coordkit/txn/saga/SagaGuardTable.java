@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.coordkit.internal.sql.CountedRows;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.PurgeCursor;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.background.Purge;
@@ -34,6 +35,7 @@ final class SagaGuardTable {
     private final String participant;
     private final String now;
     private final CountedRows rows;
+    private final PurgeCursor ended;
 
     /** The step of a row that only records the end of a run. It differs by participant. No real step has a space. */
     private final String endStep;
@@ -43,6 +45,7 @@ final class SagaGuardTable {
         this.participant = participant;
         this.endStep = endStep(participant);
         this.now = dialect.nowMillis();
+        this.ended = new PurgeCursor(table, KEY, "ended_ms", "ended_ms > 0", participant);
         this.rows = new CountedRows(
                 table,
                 KEY,
@@ -166,20 +169,21 @@ final class SagaGuardTable {
      * the end of such a run get their time first. No more can come, because each call of the run is too old by now.
      */
     int purge(Statements sql, Duration retention) throws SQLException {
-        // Without a lower limit, H2 reads the rows of all open runs, because NULL comes first in its index.
-        String old = "participant = ? AND ended_ms > 0 AND ended_ms < " + now + " - ?";
+        OldRows old = ended.olderThan(sql, retention).orElse(null);
+        if (old == null) {
+            return 0;
+        }
         List<String> runs = sql.list(
                 row -> row.getString(1),
-                "SELECT run_id FROM " + table + " WHERE " + old + " ORDER BY ended_ms LIMIT " + Purge.BATCH,
-                participant,
-                retention.toMillis());
+                "SELECT run_id FROM " + table + " WHERE " + old.condition() + old.orderBy() + " LIMIT " + Purge.BATCH,
+                old.arguments());
         if (runs.isEmpty()) {
             return 0;
         }
         endRows(sql, runs);
-        List<Object> arguments = new ArrayList<>(List.of(participant, retention.toMillis()));
+        List<Object> arguments = new ArrayList<>(old.arguments());
         arguments.addAll(runs);
-        return new OldRows(table, KEY, old + " AND run_id IN (" + Statements.marks(runs) + ")", arguments)
+        return new OldRows(table, KEY, old.condition() + " AND run_id IN (" + Statements.marks(runs) + ")", arguments)
                 .deleteSome(sql, Purge.BATCH);
     }
 

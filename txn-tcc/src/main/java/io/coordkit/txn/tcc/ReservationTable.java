@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
+import io.coordkit.internal.sql.PurgeCursor;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The SQL statements on the open reservations of one participant, and on its old rows in the guard table. */
@@ -26,6 +28,7 @@ final class ReservationTable {
     private final String now;
     private final String free;
     private final BranchTurns turns;
+    private final PurgeCursor ended;
 
     ReservationTable(TccGuardColumns layout, String participant) {
         Dialect dialect = layout.dialect();
@@ -36,6 +39,8 @@ final class ReservationTable {
         this.free = dialect.skipLocked().isEmpty() ? "" : " FOR UPDATE" + dialect.skipLocked();
         this.now = dialect.nowMillis();
         this.turns = new BranchTurns(dialect);
+        this.ended = new PurgeCursor(
+                table, TccGuardTable.KEY, "updated_ms", "state <> " + TccGuardRow.State.TRIED.code, participant);
     }
 
     String name() {
@@ -142,11 +147,8 @@ final class ReservationTable {
 
     /** Deletes at most {@code limit} rows of branches that ended at least that long ago, and returns their number. */
     int purge(Statements sql, Duration retention, int limit) throws SQLException {
-        String old =
-                "participant = ? AND state <> " + TccGuardRow.State.TRIED.code + " AND updated_ms < " + now + " - ?";
-        return new OldRows(table, TccGuardTable.KEY, old, List.of(participant, retention.toMillis()))
-                .oldestFirst("updated_ms")
-                .deleteSome(sql, limit);
+        Optional<OldRows> old = ended.olderThan(sql, retention);
+        return old.isPresent() ? old.get().deleteSome(sql, limit) : 0;
     }
 
     private static Reservation reservation(ResultSet rows) throws SQLException {

@@ -28,6 +28,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 class PostgreSqlPurgeTest {
     private static final Duration RETENTION = Duration.ofDays(1);
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final String ROWS_READ =
+            "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relname = 'coordkit_tcc_guard'";
 
     private final PGSimpleDataSource source = new PGSimpleDataSource();
     private final Connection connection;
@@ -64,15 +66,44 @@ class PostgreSqlPurgeTest {
     /** The statistics still say that old rows are everywhere. */
     @Test
     void aPurge_afterTheOldRowsAreGone_readsNoRows() throws SQLException {
-        String rowsRead =
-                "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relname = 'coordkit_tcc_guard'";
         connection.setAutoCommit(false); // the server's counters stay in the session until the transaction ends
         assertThat(table.purge(sql, RETENTION, 10_000)).isEqualTo(5_000);
-        long before = number(rowsRead);
+        long before = number(ROWS_READ);
 
         assertThat(table.purge(sql, RETENTION, 100)).isZero();
 
-        assertThat(number(rowsRead) - before).isLessThan(100);
+        assertThat(number(ROWS_READ) - before).isLessThan(100);
+    }
+
+    @Test
+    void oldRowsOfARemovedParticipant_stay_andAreReadOnlyOnce() throws SQLException {
+        sql.update("UPDATE coordkit_tcc_guard SET participant = 'bonus' WHERE updated_ms = 1");
+        sql.update("UPDATE coordkit_tcc_guard SET updated_ms = 2 WHERE gid IN ('1', '2')");
+        sql.update("VACUUM ANALYZE coordkit_tcc_guard");
+        connection.setAutoCommit(false);
+        assertThat(table.purge(sql, RETENTION, 1)).isOne();
+        long before = number(ROWS_READ);
+
+        assertThat(table.purge(sql, RETENTION, 1)).isOne();
+        assertThat(table.purge(sql, RETENTION, 1)).isZero();
+
+        assertThat(number(ROWS_READ) - before).isLessThan(100);
+        assertThat(table.purge(sql, Duration.ZERO, 20_000))
+                .as("own rows that become old later")
+                .isEqualTo(14_998);
+        assertThat(number("SELECT COUNT(*) FROM coordkit_tcc_guard")).isEqualTo(5_000);
+    }
+
+    @Test
+    void aLockedRow_isDeletedByALaterPurge() throws SQLException {
+        try (Connection other = source.getConnection()) {
+            other.setAutoCommit(false);
+            Statements.on(other).update("UPDATE coordkit_tcc_guard SET seen = 2 WHERE gid = '4'");
+            assertThat(table.purge(sql, RETENTION, 10_000)).isEqualTo(4_999);
+            assertThat(table.purge(sql, RETENTION, 10_000)).isZero();
+            other.rollback();
+        }
+        assertThat(table.purge(sql, RETENTION, 10_000)).isOne();
     }
 
     @Test
