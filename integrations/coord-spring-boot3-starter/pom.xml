@@ -339,6 +339,7 @@
                 <exclude>io/coordkit/runner/SameAsTransactionalTest.java</exclude>
                 <exclude>io/coordkit/spring/CloseInOutageTest.java</exclude>
                 <exclude>io/coordkit/spring/DefaultPoolTest.java</exclude>
+                <exclude>io/coordkit/spring/HealthProbesTest.java</exclude>
                 <exclude>io/coordkit/spring/RedisTopologiesTest.java</exclude>
                 <exclude>io/coordkit/tenants/HookBeanTest.java</exclude>
               </excludes>

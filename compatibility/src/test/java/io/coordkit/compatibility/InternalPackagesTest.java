@@ -19,6 +19,9 @@ class InternalPackagesTest {
             modules("*-client redis-* lock-* id-* txn-* coord-memory coord-kafka coord-spring coord-console coordctl")
                     .mayUse("config.internal internal.classpath internal.concurrent internal.logging"),
 
+            // Health.
+            modules("id-* txn-* coord-kafka coord-spring").mayUse("internal.health"),
+
             // Locks and ids.
             modules("lock-* coord-memory redis-client").mayUse("lock.internal"),
             modules("id-*").mayUse("id.internal"),
@@ -50,7 +53,8 @@ class InternalPackagesTest {
             modules("coord-jta").mayUse("internal.framework internal.sql jdbc.internal.pool"),
             modules("coord-kafka").mayUse("internal.assembly outbox.internal txn.outbox.internal"),
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
-            modules("coord-spring").mayUse("console.internal console.internal.web lock.internal txn.internal"),
+            modules("coord-spring")
+                    .mayUse("console.internal console.internal.web id.internal lock.internal txn.internal"),
             modules("coord-spring-boot*-starter").mayUse("spring.internal"),
 
             // Tools. Only coordctl connects to stores itself.

@@ -2,6 +2,7 @@ package io.coordkit.id.internal;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.spi.WorkerRecords;
+import io.coordkit.internal.health.HealthSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.OptionalInt;
  * The ids of one tag, as operators see them. Only {@link #workers} and {@link #counters} ask a store, and they change
  * nothing there. Thread-safe.
  */
-public interface IdView extends AutoCloseable {
+public interface IdView extends AutoCloseable, HealthSource {
     /** The type of generators that read a clock. */
     String SNOWFLAKE = "snowflake";
 
@@ -52,6 +53,12 @@ public interface IdView extends AutoCloseable {
 
     default Optional<Fetched> fetched() {
         return Optional.empty();
+    }
+
+    /** Why the running generator can issue no id now. */
+    @Override
+    default List<String> problems() {
+        return List.of();
     }
 
     /** Returns the worker numbers that the store knows. Empty if the number comes from no store. */

@@ -29,6 +29,11 @@ record DailyView(String tag, long counterLimit, Supplier<IdView> today, Runnable
     }
 
     @Override
+    public List<String> problems() {
+        return today.get().problems();
+    }
+
+    @Override
     public List<RangeCounter> counters() {
         IdView day = today.get();
         return day.counters().stream()

@@ -44,7 +44,8 @@ final class RangeFetch {
             throw new IdUnavailableException(
                     tag,
                     "the allocator returned " + range + " although ids up to " + (end - 1)
-                            + " were already allocated. This range is not used",
+                            + " were already allocated. This range is not used. If the store has lost data, stop all"
+                            + " generators, and set its counter above every id ever issued",
                     null);
         }
         end = range.to();

@@ -5,6 +5,7 @@ import io.coordkit.CoordException.Kind;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.internal.IdView;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import java.time.Duration;
@@ -237,6 +238,20 @@ final class SegmentSupply {
 
     IdView view() {
         return new SegmentView(tag, ranges::counters, Optional.of(this), () -> {});
+    }
+
+    /** Why callers get no id now. Only failures that are repeated in the background count, because they end alone. */
+    Optional<String> problem() {
+        lock.lock();
+        try {
+            RuntimeException failure = fetch.failure();
+            return closed || failure == null || !fetch.isActive() || remaining() > 0
+                    ? Optional.empty()
+                    : Optional.of("Ids '" + tag + "': none are left, and the allocator returned no range. Restore the"
+                            + " store, or remove this cause: " + failure.getMessage() + ". " + Runbook.IDS.see());
+        } finally {
+            lock.unlock();
+        }
     }
 
     IdView.Fetched fetched() {

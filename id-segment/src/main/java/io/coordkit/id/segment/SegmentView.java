@@ -25,6 +25,11 @@ record SegmentView(String tag, Supplier<List<RangeCounter>> store, Optional<Segm
     }
 
     @Override
+    public List<String> problems() {
+        return supply.flatMap(SegmentSupply::problem).stream().toList();
+    }
+
+    @Override
     public List<RangeCounter> counters() {
         return store.get();
     }

@@ -96,6 +96,43 @@ final class DelayedClaims {
         }
     }
 
+    /** Throws an {@link IdUnavailableException} if the time of the next id is not reserved. Does not wait. */
+    void requireReservedTime() {
+        IssueWindow window = positions.window();
+        long needed = neededUnit(window, 0);
+        requireInLayout(needed);
+        if (needed > window.lastUnit()) {
+            throw windowEnded(window, "is not renewed yet. Restore the worker store, and check its clock", null);
+        }
+    }
+
+    private void requireInLayout(long needed) {
+        if (needed > layout.lastUnit()) {
+            lease.requireUsable(); // positions that have just ended also look used up
+            throw new IdUnavailableException(
+                    Kind.NOT_CONFIGURED,
+                    tag,
+                    "the layout " + layout + " has no timestamps left: it has ids only until "
+                            + options.expiresAt() + ". Do not change the epoch, because ids would repeat. Use a new"
+                            + " name (tag) for the ids, and a layout with more bits for the time",
+                    null);
+        }
+    }
+
+    private IdUnavailableException windowEnded(IssueWindow window, String why, @Nullable Throwable cause) {
+        return new IdUnavailableException(
+                tag,
+                "the window reserved for worker number " + worker + " ended at " + options.timeOf(window.lastUnit())
+                        + ", and " + why,
+                cause);
+    }
+
+    /** The time unit of the next id. */
+    private long neededUnit(IssueWindow window, long above) {
+        long next = Math.max(Math.max(positions.last(), above), window.floor()) + 1;
+        return Math.max(layout.units(next), window.units(ticker.getAsLong()));
+    }
+
     /** Holds when the time in a claimed position has begun. */
     private final class TimeReached implements ClockWait.Condition {
         private final long position;
@@ -136,7 +173,7 @@ final class DelayedClaims {
             this.queue = queue;
             this.renewalWithin = renewalWithin;
             this.failuresIgnoredFor = failuresIgnoredFor;
-            this.goal = neededUnit(positions.window());
+            this.goal = neededUnit(positions.window(), above);
         }
 
         @Override
@@ -147,17 +184,8 @@ final class DelayedClaims {
                 return 0;
             }
             IssueWindow window = positions.window();
-            long needed = neededUnit(window);
-            if (needed > layout.lastUnit()) {
-                lease.requireUsable(); // positions that have just ended also look used up
-                throw new IdUnavailableException(
-                        Kind.NOT_CONFIGURED,
-                        tag,
-                        "the layout " + layout + " has no timestamps left: it has ids only until "
-                                + options.expiresAt() + ". Do not change the epoch, because ids would repeat. Use a new"
-                                + " name (tag) for the ids, and a layout with more bits for the time",
-                        null);
-            }
+            long needed = neededUnit(window, above);
+            requireInLayout(needed);
             if (needed <= window.lastUnit()) {
                 // When this time has come, other callers may have claimed the position first. This caller then waits
                 // again, and its maximum wait begins again.
@@ -174,24 +202,10 @@ final class DelayedClaims {
             return RECHECK_NANOS;
         }
 
-        private IdUnavailableException windowEnded(IssueWindow window, String why, @Nullable Throwable cause) {
-            return new IdUnavailableException(
-                    tag,
-                    "the window reserved for worker number " + worker + " ended at " + options.timeOf(window.lastUnit())
-                            + ", and " + why,
-                    cause);
-        }
-
-        /** The time unit of the next id. */
-        private long neededUnit(IssueWindow window) {
-            long next = Math.max(Math.max(positions.last(), above), window.floor()) + 1;
-            return Math.max(layout.units(next), window.units(ticker.getAsLong()));
-        }
-
         @Override
         public String name() {
             IssueWindow window = positions.window();
-            return neededUnit(window) <= window.lastUnit() ? "the next time unit" : "a renewal";
+            return neededUnit(window, above) <= window.lastUnit() ? "the next time unit" : "a renewal";
         }
     }
 }

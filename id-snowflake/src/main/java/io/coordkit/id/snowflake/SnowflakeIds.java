@@ -12,7 +12,7 @@ import io.coordkit.id.WorkerLeases;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
@@ -225,7 +225,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     /** For Coordkit's console. Not for applications: this method may change in any release. */
     @Override
     public IdView view() {
-        return new SnowflakeView(tag, options, OptionalInt.of(worker()), () -> source, () -> {});
+        return new SnowflakeView(tag, options, Optional.of(renewer), () -> source, () -> {});
     }
 
     @Override

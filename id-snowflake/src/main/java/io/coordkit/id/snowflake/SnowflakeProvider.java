@@ -16,7 +16,6 @@ import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /** Creates generators of type {@code snowflake}, see {@link SnowflakeIds}. */
@@ -67,7 +66,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
                         .map(store -> WorkerLeases.open(store, settings))
                         .orElseGet(() -> WorkerLeases.fixed(0)), // no store knows such numbers
                 WorkerLeaseSource::close);
-        return new SnowflakeView(tag, options, OptionalInt.empty(), source, source::close);
+        return new SnowflakeView(tag, options, Optional.empty(), source, source::close);
     }
 
     /** Reports a malformed setting with its tag. */

@@ -4,6 +4,7 @@ import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.WorkerReader;
 import io.coordkit.id.spi.WorkerRecords;
+import io.coordkit.internal.logging.Runbook;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,14 +12,36 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
-/** Shows the layout and the worker numbers of a tag to operators. */
+/**
+ * Shows the layout and the worker numbers of a tag to operators.
+ *
+ * @param renewer empty if no generator runs in this process
+ */
 record SnowflakeView(
-        String tag, SnowflakeOptions options, OptionalInt worker, Supplier<WorkerLeaseSource> source, Runnable onClose)
+        String tag,
+        SnowflakeOptions options,
+        Optional<LeaseRenewer> renewer,
+        Supplier<WorkerLeaseSource> source,
+        Runnable onClose)
         implements IdView {
 
     @Override
     public String type() {
         return SNOWFLAKE;
+    }
+
+    @Override
+    public OptionalInt worker() {
+        return renewer.stream().mapToInt(running -> running.number().worker()).findAny();
+    }
+
+    @Override
+    public List<String> problems() {
+        return renewer
+                .flatMap(running -> running.number().problem())
+                .map(text -> text + ". " + Runbook.IDS.see())
+                .stream()
+                .toList();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerWindow;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -143,6 +144,21 @@ final class WorkerNumber implements DelayedClaims.LeaseState {
 
     private WorkerLeaseLostException exceptionFor(Loss lost) {
         return new WorkerLeaseLostException(tag, lost.worker(), lost.reason());
+    }
+
+    /** Why callers get no id now, and what to do. A closed generator has no problem. */
+    Optional<String> problem() {
+        try {
+            requireUsable();
+            requireBegun();
+            delayedClaims.requireReservedTime();
+            return Optional.empty();
+        } catch (IdUnavailableException e) {
+            IdUnavailableException failure = renewalFailure;
+            String remedy = isLost() && isFixed() ? ". A fixed number never changes, so restart with another one" : "";
+            String cause = failure == null ? "" : ". Last error: " + failure.getMessage();
+            return closed ? Optional.empty() : Optional.of(e.getMessage() + remedy + cause);
+        }
     }
 
     /** Renews the lease, and returns the new window. Throws as {@link WorkerLease#renew}. */

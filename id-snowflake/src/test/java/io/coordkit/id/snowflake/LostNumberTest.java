@@ -9,14 +9,17 @@ import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.WorkerWindow;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords.Entry;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.testkit.id.MemoryWorkers;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -159,8 +162,10 @@ class LostNumberTest {
         loseNumber(ids);
         assertThat(ids.renew()).isFalse();
         assertThatThrownBy(ids::next).isInstanceOf(WorkerLeaseLostException.class);
+        assertProblem(ids, "Stop unused generators");
         free(1);
         assertThat(ids.renew()).isTrue();
+        assertThat(ids.view().problems()).isEmpty();
         Instant used = ids.inspect(ids.next()).time();
         ids.close();
 
@@ -194,13 +199,44 @@ class LostNumberTest {
 
     @Test
     void lostLease_isNotUsedAgain_ifTheSourceHasNoOther() {
-        free(0);
+        free(3);
         WorkerLease only = source.acquire(TAG, 4, WINDOW);
         SnowflakeIds ids = withNumber3(sourceOf(() -> only), OPTIONS);
         loseNumber(ids);
 
         assertThat(ids.renew()).isFalse();
         assertThatThrownBy(ids::next).isInstanceOf(WorkerLeaseLostException.class);
+        assertProblem(ids, "Let it return a new lease");
+    }
+
+    /** A fixed number of the application's own source, which notices that another process uses it. */
+    private record TakenFixedNumber(int worker, WorkerWindow window, Optional<InstantSource> clock)
+            implements WorkerLease {
+        @Override
+        public WorkerWindow renew() {
+            throw new WorkerLeaseLostException(TAG, worker, "taken");
+        }
+
+        @Override
+        public void release(Instant lastUsed) {}
+    }
+
+    @Test
+    void fixedNumber_isNeverChanged() {
+        WorkerWindow window = new WorkerWindow(time.wall, time.wall, time.wall.plus(WINDOW));
+        var numbers = List.of(3, 2).iterator();
+        SnowflakeIds ids = withNumber3(
+                sourceOf(() -> new TakenFixedNumber(numbers.next(), window, Optional.of(time.wallClock))), OPTIONS);
+        loseNumber(ids);
+
+        assertThat(ids.renew()).isFalse();
+        assertProblem(ids, "restart with another one");
+        ids.close();
+        assertThat(ids.view().problems()).isEmpty();
+    }
+
+    private static void assertProblem(SnowflakeIds ids, String remedy) {
+        assertThat(ids.view().problems()).singleElement().asString().contains("'order'", "3 is lost", remedy);
     }
 
     @Test

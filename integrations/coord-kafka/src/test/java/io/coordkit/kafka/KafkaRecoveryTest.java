@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.coordkit.Coordkit;
+import io.coordkit.internal.health.HealthSource;
 import io.coordkit.kafka.internal.KafkaRecords;
 import io.coordkit.outbox.Destination;
 import io.coordkit.testkit.Patiently;
@@ -81,7 +82,12 @@ class KafkaRecoveryTest extends OnBroker {
         settings.put("request.timeout.ms", 1_500);
         try (var producer = producer(settings);
                 Coordkit kit = deliverTo(KafkaMessages.destination(producer, settings, "dead"))) {
+            assertThat(HealthSource.problemsOf(kit.outbox())).isEmpty();
             awaitError(kit, send(kit, "k", "a"), "its thread has probably died");
+            assertThat(HealthSource.problemsOf(kit.outbox()))
+                    .singleElement()
+                    .asString()
+                    .contains("'out'", "Restart");
         }
     }
 

@@ -33,7 +33,7 @@ class StoreHealthTest {
         pass(Duration.ofSeconds(1));
         assertThat(health.check()).as("after 10 s").satisfies(result -> {
             assertThat(result.isUp()).isFalse();
-            assertThat(result.details()).containsEntry("lastAnswer", "3610 s ago");
+            assertThat(result.lastAnswer()).isEqualTo("3610 s ago");
         });
     }
 }

@@ -12,6 +12,7 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.spring.internal.HookBean;
+import io.coordkit.spring.internal.PartsHealth;
 import io.coordkit.spring.internal.StoreHealth;
 import io.coordkit.spring.internal.locked.LockedConfiguration;
 import io.coordkit.spring.internal.participant.ServedParticipants;
@@ -107,6 +108,12 @@ public class CoordkitAutoConfiguration {
     }
 
     /** The starters show it in the health of the application. */
+    @Bean
+    @ConditionalOnCoordkit
+    PartsHealth coordkitPartsHealth(ConfigurableListableBeanFactory beans) {
+        return new PartsHealth(beans);
+    }
+
     @Bean
     @ConditionalOnCoordkit
     @ConditionalOnSingleCandidate(LockClient.class)

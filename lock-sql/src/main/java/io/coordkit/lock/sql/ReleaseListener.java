@@ -87,7 +87,9 @@ final class ReleaseListener {
 
     private boolean probe(SqlSession session) throws SQLException {
         isProbed = isProbed || notifications.reach(session, database);
-        if (!isProbed) {
+        if (isProbed) {
+            failedProbes = 0; // otherwise each short fault would lengthen the pause after the next one
+        } else {
             if (failedProbes++ == 0) {
                 log.info("{} delivers no notifications, so waiters poll for their locks", database.place());
             }

@@ -30,6 +30,9 @@ public final class GrpcServer implements AutoCloseable {
     /** The name under which the health check reports the lock store. */
     public static final String LOCKS = "locks";
 
+    /** The name for a liveness probe. It depends on no store, because a restart does not end an outage. */
+    public static final String LIVENESS = "liveness";
+
     private static final int PROBE_SECONDS = 5;
     private static final long GRACE_SECONDS = 5;
     private static final long IDLE_SECONDS = 60;
@@ -75,6 +78,7 @@ public final class GrpcServer implements AutoCloseable {
                 },
                 new ThreadPoolExecutor.DiscardPolicy()); // after close(), gRPC may still report the end of a call
         HealthStatusManager health = new HealthStatusManager();
+        health.setStatus(LIVENESS, ServingStatus.SERVING);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(host, port), connection.server())
                 .executor(threads)

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.samples.gateway.Gateway;
 import io.coordkit.samples.gateway.GatewayOptions;
 import io.coordkit.samples.gateway.Services;
+import io.coordkit.samples.service.GrpcServer;
 import io.coordkit.samples.service.Lifetime;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TcpProxy;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -115,6 +119,13 @@ class PostgreSqlTest {
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + orders + "'");
             locks.cut();
             awaitHealth(gateway, "503 .*NOT_SERVING.*NOT_SERVING.*");
+            HealthCheckRequest liveness = HealthCheckRequest.newBuilder()
+                    .setService(GrpcServer.LIVENESS)
+                    .build();
+            assertThat(HealthGrpc.newBlockingStub(services.order())
+                            .check(liveness)
+                            .getStatus())
+                    .isEqualTo(ServingStatus.SERVING);
 
             execute(inventory, "ALTER DATABASE " + orders + " ALLOW_CONNECTIONS true");
             locks.mend();

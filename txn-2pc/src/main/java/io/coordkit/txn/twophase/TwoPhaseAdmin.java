@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.health.HealthSource;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
@@ -16,7 +17,12 @@ import java.util.Set;
  * {@link #force} also find such transactions. Lists do not contain them, because they are finished and not in the
  * transaction log. Their outcome cannot be changed.
  */
-record TwoPhaseAdmin(TxnAdmin log, XaAccess databases) implements TxnAdmin, TxnOperatorView.Source {
+record TwoPhaseAdmin(TxnAdmin log, XaAccess databases) implements TxnAdmin, TxnOperatorView.Source, HealthSource {
+    @Override
+    public List<String> problems() {
+        return HealthSource.problemsOf(log);
+    }
+
     @Override
     public TxnOperatorView operatorView() {
         return ((TxnOperatorView.Source) log).operatorView().with(databases);

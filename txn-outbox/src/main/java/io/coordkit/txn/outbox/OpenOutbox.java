@@ -4,6 +4,7 @@ import io.coordkit.CoordException;
 import io.coordkit.id.Uuids;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.SharedPoll;
+import io.coordkit.internal.health.HealthSource;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * An outbox that is open: it writes messages, and owns a {@link MessageSender} for each of its destinations.
  * Thread-safe.
  */
-final class OpenOutbox implements Outbox, WorkGate.Owner {
+final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
     private static final Logger log = LoggerFactory.getLogger(OpenOutbox.class);
 
     private final OutboxTables tables;
@@ -56,6 +57,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
     private final Map<String, MessageSender> senders = new ConcurrentHashMap<>();
     private final SharedPoll poll = new SharedPoll(System::nanoTime);
     private final Queue<Runnable> detachments = new ConcurrentLinkedQueue<>();
+    private final Map<String, HealthSource> checkedDestinations = new ConcurrentHashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     OpenOutbox(
@@ -79,6 +81,14 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
 
     void start() {
         cleanup.start();
+    }
+
+    @Override
+    public List<String> problems() {
+        return checkedDestinations.entrySet().stream()
+                .flatMap(each ->
+                        each.getValue().problems().stream().map(text -> "Destination '" + each.getKey() + "': " + text))
+                .toList();
     }
 
     @Override
@@ -195,6 +205,9 @@ final class OpenOutbox implements Outbox, WorkGate.Owner {
         claims.claim(List.of(name));
         if (senders.putIfAbsent(name, sender) != null) {
             throw new IllegalStateException("The outbox already has a destination '" + name + "'");
+        }
+        if (destination instanceof HealthSource checked) {
+            checkedDestinations.put(name, checked);
         }
         if (destination instanceof ManagedDestination managed) {
             detachments.add(managed.attach(parts.lease()));

@@ -1,5 +1,6 @@
 package io.coordkit.kafka.internal;
 
+import io.coordkit.internal.health.HealthSource;
 import io.coordkit.kafka.MessageToRecord;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Message;
@@ -7,6 +8,7 @@ import io.coordkit.outbox.internal.AttachedStages;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.txn.outbox.internal.ManagedDestination;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +18,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Sends each message as a record, and passes on the producer's verdict. Thread-safe. */
-public class TopicDestination implements AsyncDestination, ManagedDestination, AutoCloseable {
+public class TopicDestination implements AsyncDestination, ManagedDestination, HealthSource, AutoCloseable {
     private final ProducerSource producer;
     private final MessageToRecord records;
 
@@ -56,6 +58,15 @@ public class TopicDestination implements AsyncDestination, ManagedDestination, A
     @Override
     public Runnable attach(Duration lease) {
         return producer.attach(lease);
+    }
+
+    /** Coordkit replaces its own producer, so only the application's can stay broken. */
+    @Override
+    public List<String> problems() {
+        return producer instanceof ProducerSource.Given given
+                        && given.producer().isDead()
+                ? List.of("the application's Kafka producer is closed, or its thread has died. Restart the process")
+                : List.of();
     }
 
     @Override

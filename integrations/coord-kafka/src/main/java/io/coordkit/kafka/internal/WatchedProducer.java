@@ -31,6 +31,7 @@ final class WatchedProducer {
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final AtomicBoolean hasNewFailure = new AtomicBoolean();
     private volatile boolean isAnswering;
+    private volatile boolean isDead;
     private volatile @Nullable String defect;
 
     WatchedProducer(Producer<String, byte[]> producer, ProducerSettings settings) {
@@ -50,6 +51,7 @@ final class WatchedProducer {
             // Failures of a single record have classes of their own.
             if (e.getClass() == KafkaException.class || e instanceof IllegalStateException) {
                 defect = "it takes no more records";
+                isDead = e instanceof IllegalStateException;
             }
             verdict.completeExceptionally(failed(record.topic(), null, e));
         } finally {
@@ -71,6 +73,7 @@ final class WatchedProducer {
         String topic = record.topic();
         int size = record.value() == null ? -1 : record.value().length;
         var unused = producer.send(record, (position, failure) -> {
+            isDead = false;
             if (failure == null) {
                 acknowledged(size, position);
                 verdict.complete(true);
@@ -95,6 +98,7 @@ final class WatchedProducer {
 
     private Exception unanswered() {
         defect = "it has not answered for " + settings.answerLimit();
+        isDead = true;
         noteFailure();
         return new KafkaException("The producer has not answered within delivery.timeout.ms, so its thread has probably"
                 + " died. Coordkit replaces its own producer. If you have passed this one, restart the process");
@@ -154,6 +158,11 @@ final class WatchedProducer {
                 .filter(metric -> metric.metricName().name().matches("failed-(re)?authentication-total"))
                 .anyMatch(metric -> metric.metricValue() instanceof Number count && count.longValue() > 0);
         return Optional.ofNullable(wasRefused ? "its login has failed" : defect);
+    }
+
+    /** Whether the producer was closed or has left a record without a verdict, and has given no verdict since. */
+    boolean isDead() {
+        return isDead;
     }
 
     /** Whether the last verdict was an acknowledgement. */

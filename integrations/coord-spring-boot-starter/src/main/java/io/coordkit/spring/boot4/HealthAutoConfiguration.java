@@ -1,7 +1,7 @@
 package io.coordkit.spring.boot4;
 
 import io.coordkit.spring.CoordkitAutoConfiguration;
-import io.coordkit.spring.internal.StoreHealth;
+import io.coordkit.spring.internal.PartsHealth;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,7 +12,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Adds a Spring Boot health indicator that reports whether the lock store is up.
+ * Adds a Spring Boot health indicator that reports whether Coordkit's parts can work. It is not in the group
+ * {@code liveness}, because a restart does not end the outage of a store.
  */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
@@ -20,11 +21,11 @@ import org.springframework.context.annotation.Bean;
 public class HealthAutoConfiguration {
 
     @Bean
-    @ConditionalOnBean(StoreHealth.class)
+    @ConditionalOnBean(PartsHealth.class)
     @ConditionalOnMissingBean(name = "coordkitHealthIndicator")
-    HealthIndicator coordkitHealthIndicator(StoreHealth store) {
+    HealthIndicator coordkitHealthIndicator(PartsHealth parts) {
         return () -> {
-            StoreHealth.Result result = store.check();
+            PartsHealth.Result result = parts.check();
             return (result.isUp() ? Health.up() : Health.down())
                     .withDetails(result.details())
                     .build();

@@ -1,11 +1,11 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.CoordException;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
-import io.coordkit.lock.LockUnreachableException;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,14 +30,19 @@ public final class StoreHealth {
     private @Nullable Long answeredAt;
     /** When the first request was sent that has no answer yet. Null after an answer. */
     private @Nullable Long silentSince;
+    /** Why the last request has failed. Null after an answer. */
+    private @Nullable String failure;
 
     /**
      * The result of a check.
      *
-     * @param isUp whether the store is available
-     * @param details what is known, by name
+     * @param problem why the store is unavailable; empty if it is available
      */
-    public record Result(boolean isUp, Map<String, Object> details) {}
+    public record Result(String lastAnswer, Optional<String> problem) {
+        public boolean isUp() {
+            return problem.isEmpty();
+        }
+    }
 
     /** @param ttl the TTL of the locks */
     public StoreHealth(LockClient locks, Duration ttl, LongSupplier ticker) {
@@ -62,13 +67,18 @@ public final class StoreHealth {
     private synchronized Result result() {
         Long answered = answeredAt;
         if (answered == null) {
-            return new Result(false, Map.of("lastAnswer", "never"));
+            return new Result("never", problem());
         }
         long now = ticker.getAsLong();
         Long silent = silentSince;
         boolean isUp = silent == null || now - silent < limit.toNanos();
         Duration sinceAnswer = Duration.ofNanos(now - answered);
-        return new Result(isUp, Map.of("lastAnswer", sinceAnswer.toSeconds() + " s ago"));
+        return new Result(sinceAnswer.toSeconds() + " s ago", isUp ? Optional.empty() : problem());
+    }
+
+    private Optional<String> problem() {
+        return Optional.of("Locks: the store is unavailable. Restore it, or correct what it or Coordkit refuses"
+                + (failure == null ? "" : ". Last error: " + failure));
     }
 
     /** Starts a request to the store, unless one is still running. */
@@ -86,14 +96,19 @@ public final class StoreHealth {
         try {
             locks.mutex(LOCK).tryAcquire().ifPresent(Hold::close);
             answered(); // also if another process has the lock
-        } catch (LockUnreachableException e) {
-            // There was no answer.
+        } catch (CoordException e) {
+            failed(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
+    private synchronized void failed(CoordException e) {
+        failure = e.getMessage();
+    }
+
     private synchronized void answered() {
+        failure = null;
         answeredAt = ticker.getAsLong();
         silentSince = null;
         question = null;

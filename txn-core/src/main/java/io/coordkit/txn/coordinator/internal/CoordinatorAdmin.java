@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.health.HealthSource;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.BranchAdmin;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Lets operators list, retry and end transactions. Uses the transaction log, and the progress of the second phases that
  * run on this coordinator. Thread-safe.
  */
-final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, BranchAdmins {
+final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, BranchAdmins, HealthSource {
     private static final Logger log = LoggerFactory.getLogger(CoordinatorAdmin.class);
     private static final Set<TxnState> UNFINISHED = EnumSet.of(TxnState.COMMITTING, TxnState.ABORTING);
 
@@ -55,6 +56,11 @@ final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, Branch
     @Override
     public List<BranchAdmin> branchAdmins() {
         return BranchAdmins.of(runtime.participants().values());
+    }
+
+    @Override
+    public List<String> problems() {
+        return runtime.membership().problem().stream().toList();
     }
 
     private <T> T ask(Supplier<T> question) {

@@ -281,6 +281,20 @@ public final class LogMembership implements AutoCloseable {
         return replaced;
     }
 
+    /** Why this coordinator refuses new transactions, and what to do. Does not wait. */
+    public Optional<String> problem() {
+        Reading last = reading;
+        if (!replaced && !isOver(last)) {
+            return Optional.empty();
+        }
+        String reason = replaced
+                ? "was started again elsewhere under the same name. Give each coordinator its own name, and restart"
+                        + " this one"
+                : "could not renew its lease for " + since(last).toSeconds() + " s. Restore the transaction log."
+                        + " Transactions then continue without a restart";
+        return Optional.of("Coordinator '" + coordinator() + "' " + reason + ". " + Runbook.FAILING_COORDINATOR.see());
+    }
+
     /** The time by the log's clock, or a little before it. */
     public Instant logTime() {
         Reading last = reading;

@@ -1,0 +1,21 @@
+package io.coordkit.internal.health;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A part, or its view for operators, that knows why it cannot work. Thread-safe. */
+public interface HealthSource {
+
+    /**
+     * Returns what keeps this part from working now. Each text names the part, and says what to do. Asks no store.
+     *
+     * <p>A problem must end without a call from the application, because an instance that is not ready gets no
+     * requests.
+     */
+    List<String> problems();
+
+    /** Returns the problems of an object. One that is no health source has none. */
+    static List<String> problemsOf(@Nullable Object part) {
+        return part instanceof HealthSource source ? source.problems() : List.of();
+    }
+}

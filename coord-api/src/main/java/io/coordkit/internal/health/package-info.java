@@ -1,0 +1,5 @@
+/** How parts tell a health check that they cannot work. */
+@NullMarked
+package io.coordkit.internal.health;
+
+import org.jspecify.annotations.NullMarked;

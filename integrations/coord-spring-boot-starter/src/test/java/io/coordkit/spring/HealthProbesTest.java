@@ -1,0 +1,141 @@
+package io.coordkit.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitConfig;
+import io.coordkit.id.IdGenerator;
+import io.coordkit.id.IdUnavailableException;
+import io.coordkit.spring.internal.PartsHealth;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.server.PostgreSqlServer;
+import io.coordkit.testkit.server.RedisServer;
+import io.coordkit.testkit.server.Servers;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** What the health says while parts cannot work, and which of the actuator's probes that fails. */
+@Tag("slow")
+class HealthProbesTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final HttpClient client = HttpClient.newHttpClient();
+    private final ApplicationContextRunner runner =
+            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(CoordkitAutoConfiguration.class));
+
+    @EnableAutoConfiguration
+    static class Application {}
+
+    private static ConfigurableApplicationContext startOn(String url) {
+        return new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.SERVLET)
+                .properties(
+                        Libraries.only(),
+                        "server.address=127.0.0.1",
+                        "server.port=0",
+                        "management.health.defaults.enabled=false",
+                        "management.health.coordkit.enabled=true",
+                        "management.endpoint.health.show-details=always",
+                        "management.endpoint.health.probes.enabled=true",
+                        "management.endpoint.health.group.readiness.include=readinessState,coordkit",
+                        "coordkit.locks.uri=" + url,
+                        "coordkit.locks.ttl=3s",
+                        "coordkit.ids.order.type=snowflake",
+                        "coordkit.ids.order.worker-store=" + url,
+                        "coordkit.ids.order.window=2s",
+                        "coordkit.ids.order.patience=1m",
+                        "coordkit.ids.invoice.type=segment",
+                        "coordkit.ids.invoice.store=" + url,
+                        "coordkit.ids.invoice.daily-digits=6",
+                        "coordkit.ids.invoice.patience=100ms",
+                        "coordkit.tcc.log=" + url,
+                        "coordkit.tcc.name=checkout",
+                        "coordkit.tcc.lease=2s")
+                .run();
+    }
+
+    private HttpResponse<String> get(ApplicationContext application, String group) {
+        String port = application.getEnvironment().getProperty("local.server.port");
+        URI page = URI.create("http://127.0.0.1:" + port + "/actuator/health" + group);
+        return client.sendAsync(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    private static void awaitTexts(Supplier<Object> report, String... texts) {
+        Patiently.await(
+                String.join(", ", texts),
+                TIMEOUT,
+                () -> Stream.of(texts).allMatch(report.get().toString()::contains));
+    }
+
+    @Test
+    void outage_failsReadinessButNotLiveness_andHealthReturnsWithoutRequests() {
+        try (PostgreSqlServer server = PostgreSqlServer.start();
+                ConfigurableApplicationContext shop = startOn(server.createDatabase("shop"))) {
+            Patiently.await("health", TIMEOUT, () -> get(shop, "").statusCode() == 200);
+
+            server.kill9();
+            assertThatThrownBy(shop.getBean("invoiceIds", IdGenerator.class)::next)
+                    .isInstanceOf(IdUnavailableException.class);
+            awaitTexts(() -> get(shop, "").body(), "Locks: ", "Ids 'order'", "Ids 'invoice", "Coordinator 'checkout/");
+            assertThat(get(shop, "/readiness").statusCode()).isEqualTo(503);
+            assertThat(get(shop, "/liveness").statusCode()).isEqualTo(200);
+
+            server.restart();
+            Patiently.await("readiness", TIMEOUT, () -> get(shop, "/readiness").statusCode() == 200);
+        }
+    }
+
+    @Test
+    void replacedCoordinators_areReportedWithTheRemedy_alsoInTheApplicationsOwnKit() {
+        String log = Servers.shared()
+                .h2()
+                .createDatabase("health" + UUID.randomUUID().toString().replace("-", ""));
+        CoordkitConfig config = CoordkitConfig.fromMap(Map.of(
+                "coordkit.tcc.log", log,
+                "coordkit.tcc.name", "checkout",
+                "coordkit.tcc.lease", "1s",
+                "coordkit.two-phase.log", log,
+                "coordkit.two-phase.name", "transfers",
+                "coordkit.two-phase.lease", "1s"));
+        runner.withBean(Coordkit.class, () -> Coordkit.open(config)).run(context -> {
+            Coordkit twin = Coordkit.open(config);
+            try (twin) {
+                awaitTexts(context.getBean(PartsHealth.class)::check, "'checkout/", "'transfers/", "its own name");
+            }
+        });
+    }
+
+    @Test
+    void refusedLockStore_isReportedWithTheRemedy_untilItIsCorrected() {
+        try (RedisServer redis = RedisServer.start("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru")) {
+            redis.kill9();
+            runner.withPropertyValues("coordkit.locks.uri=" + redis.uri(), "coordkit.locks.lazy=true")
+                    .run(context -> {
+                        PartsHealth health = context.getBean(PartsHealth.class);
+                        redis.restart();
+                        awaitTexts(health::check, "Locks: ", "noeviction");
+
+                        redis.command("CONFIG", "SET", "maxmemory-policy", "noeviction");
+                        Patiently.await("health", TIMEOUT, () -> health.check().isUp());
+                    });
+        }
+    }
+}
