@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -111,6 +112,34 @@ class KafkaRecoveryTest extends OnBroker {
                 .<Object>map(settings -> settings.get("delivery.timeout.ms"))
                 .containsExactly("5000");
         assertThat(records("paused")).map(ConsumerRecord::value).endsWith("10", "20");
+    }
+
+    @Test
+    void hangingPartitions_leaveRoomInTheOutbox_longBeforeTheProducersTimeout() throws Exception {
+        createTopic("hanging", Map.of());
+        Map<String, Object> settings = observed.settings("delivery.timeout.ms", 600_000);
+        try (var producer = producer(settings);
+                Coordkit kit = deliverTo(KafkaMessages.destination(producer, settings, "hanging"))) {
+            send(kit, "k", "before");
+            awaitEmptyOutbox();
+            broker.process().pause();
+            try {
+                kit.outbox()
+                        .inTransaction(connection -> IntStream.range(0, 3_200)
+                                .mapToObj(key -> kit.outbox().send("out", "order-" + key, Codec.text(), "placed"))
+                                .toList());
+                Patiently.await(
+                        "records that are refused",
+                        Duration.ofMinutes(1),
+                        () -> number("SELECT COUNT(*) FROM coordkit_outbox WHERE last_error LIKE '%earlier records%'")
+                                >= 64);
+                assertThat(observed.records).hasValueLessThan(3_100);
+            } finally {
+                broker.process().resume();
+            }
+            awaitEmptyOutbox();
+        }
+        assertThat(records("hanging")).map(ConsumerRecord::key).hasSize(3_201).doesNotHaveDuplicates();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The topics and partitions for which a producer has waited in vain. Only one record at a time tries each of them again,
  * and the others fail at once. They would otherwise use up the threads, the producer's buffer and the outbox's claims,
- * which healthy partitions need. Thread-safe.
+ * which healthy partitions need.
+ *
+ * <p>If too many records wait, a partition with an overdue record counts as unavailable before its first timeout. The
+ * waiting records are not given up, because the producer could still write them after later records of their keys.
+ * Thread-safe.
  */
 final class UnavailablePartitions {
     /** Kafka's number for a partition that is not chosen yet. */
@@ -47,12 +52,18 @@ final class UnavailablePartitions {
     }
 
     private final Map<TopicPartition, Outage> outages = new ConcurrentHashMap<>();
+    private final UnansweredRecords unanswered = new UnansweredRecords();
     private final Producer<String, byte[]> producer;
     private final boolean hashesKeys;
 
     UnavailablePartitions(Producer<String, byte[]> producer, boolean hashesKeys) {
         this.producer = producer;
         this.hashesKeys = hashesKeys;
+    }
+
+    /** Notes a record that the producer has accepted. */
+    void sent(ProducerRecord<String, byte[]> record, CompletableFuture<?> verdict) {
+        unanswered.add(record, verdict);
     }
 
     void add(String topic, @Nullable Integer partition, Exception failure) {
@@ -73,7 +84,8 @@ final class UnavailablePartitions {
      */
     Optional<Exception> refusal(ProducerRecord<String, byte[]> record, boolean isRepeat, CompletableFuture<?> verdict)
             throws InterruptedException {
-        if (outages.isEmpty()) {
+        boolean isCrowded = unanswered.areTooMany();
+        if (outages.isEmpty() && !isCrowded) {
             return Optional.empty();
         }
         TopicPartition topic = new TopicPartition(record.topic(), WHOLE_TOPIC);
@@ -83,13 +95,36 @@ final class UnavailablePartitions {
         }
         int count = producer.partitionsFor(record.topic()).size();
         outages.remove(topic);
-        Integer partition = record.partition();
-        if (partition == null && hashesKeys && record.key() != null && count > 0) {
-            partition = Utils.toPositive(Utils.murmur2(record.key().getBytes(UTF_8))) % count;
+        if (isCrowded) {
+            unanswered.takeOverdue(record.topic()).forEach(overdue -> addOverdue(record.topic(), count, overdue));
         }
+        Integer partition = partitionOf(record.partition(), record.key(), count);
         return partition == null
                 ? Optional.empty()
                 : refusal(new TopicPartition(record.topic(), partition), isRepeat, verdict);
+    }
+
+    /** Null if only the producer knows the partition. */
+    private @Nullable Integer partitionOf(@Nullable Integer chosen, @Nullable String key, int count) {
+        if (chosen == null && hashesKeys && key != null && count > 0) {
+            return Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % count;
+        }
+        return chosen;
+    }
+
+    /** The overdue record is the partition's probe, so its acknowledgement ends the outage. */
+    private void addOverdue(String topic, int count, UnansweredRecords.Waiting overdue) {
+        Integer number = partitionOf(overdue.partition(), overdue.key(), count);
+        if (number == null) {
+            return;
+        }
+        TopicPartition partition = new TopicPartition(topic, number);
+        outages.computeIfAbsent(partition, any -> {
+            Exception failure = new KafkaException("Kafka has not answered earlier records for partition " + number
+                    + " of the topic '" + topic + "'. Check the broker of that partition");
+            return new Outage(failure, overdue.sent(), overdue.verdict(), overdue.sent());
+        });
+        var unused = overdue.verdict().thenRun(() -> outages.remove(partition));
     }
 
     private Optional<Exception> refusal(TopicPartition place, boolean isRepeat, CompletableFuture<?> verdict)

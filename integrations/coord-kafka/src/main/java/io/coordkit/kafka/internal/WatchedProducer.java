@@ -81,6 +81,7 @@ final class WatchedProducer {
                 verdict.completeExceptionally(failed(topic, position == null ? null : position.partition(), failure));
             }
         });
+        unavailable.sent(record, verdict);
     }
 
     /** The settings do not show a serializer that was passed to the producer's constructor. */
