@@ -29,16 +29,27 @@ enum MigrationTool {
      * @param parts their folders below {@code io/coordkit}
      */
     void migrate(Database kind, DataSource database, Path own, List<String> parts) throws Exception {
-        String name = kind == Database.MARIADB ? "mysql" : kind.prefix();
-        Stream<String> folders = parts.stream().map(part -> "io/coordkit/" + part + "/tables/" + name);
+        Stream<String> folders = folders(kind, parts);
         switch (this) {
-            case FLYWAY -> flyway(database, own, folders);
+            case FLYWAY -> flyway(database, own, folders).migrate();
             case LIQUIBASE -> liquibase(database, own, folders);
         }
     }
 
-    private static void flyway(DataSource database, Path own, Stream<String> folders) {
-        Flyway.configure()
+    /** Does what the manual asks for after a script has failed. */
+    void repair(Database kind, DataSource database, Path own, List<String> parts) {
+        if (this == FLYWAY && kind == Database.MARIADB) {
+            flyway(database, own, folders(kind, parts)).repair();
+        }
+    }
+
+    private static Stream<String> folders(Database kind, List<String> parts) {
+        String name = kind == Database.MARIADB ? "mysql" : kind.prefix();
+        return parts.stream().map(part -> "io/coordkit/" + part + "/tables/" + name);
+    }
+
+    private static Flyway flyway(DataSource database, Path own, Stream<String> folders) {
+        return Flyway.configure()
                 .dataSource(database)
                 .locations(Stream.concat(Stream.of("filesystem:" + own), folders.map("classpath:"::concat))
                         .toArray(String[]::new))
@@ -46,8 +57,7 @@ enum MigrationTool {
                 .ignoreMigrationPatterns("*:future", "repeatable:missing")
                 .baselineOnMigrate(true)
                 .baselineVersion("0")
-                .load()
-                .migrate();
+                .load();
     }
 
     private static void liquibase(DataSource database, Path own, Stream<String> folders) throws Exception {

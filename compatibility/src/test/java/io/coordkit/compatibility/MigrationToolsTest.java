@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.internal.sql.PartScripts;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -16,18 +17,23 @@ import io.coordkit.txn.outbox.SqlOutbox;
 import io.coordkit.txn.saga.SqlSagas;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.twophase.XaParticipant;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Flyway and Liquibase make the same tables as a start, from the scripts on the class path. */
@@ -135,6 +142,48 @@ class MigrationToolsTest {
         tool.migrate(kind, database, own, List.of("txn/twophase"));
 
         assertThat(tables(database)).isEqualTo(complete);
+    }
+
+    @Test
+    void flywayOnMariaDb_limitsItsWaitForLocks() throws Exception {
+        scriptBehindAnOpenTransaction_givesUp_andSucceedsLater(MigrationTool.FLYWAY, Database.MARIADB);
+    }
+
+    @Tag("variant")
+    @ParameterizedTest
+    @CsvSource({"LIQUIBASE, MARIADB", "FLYWAY, POSTGRESQL", "LIQUIBASE, POSTGRESQL"})
+    void scriptBehindAnOpenTransaction_givesUp_andSucceedsLater(MigrationTool tool, Database kind) throws Exception {
+        DataSource database = started(kind.create());
+        Shop.execute(database, "ALTER TABLE coordkit_outbox DROP COLUMN headers");
+        if (database instanceof MysqlDataSource mySql) {
+            mySql.setURL(mySql.getURL() + "&" + parametersInTheManual(tool));
+        }
+        List<String> outbox = List.of("txn/outbox");
+        FutureTask<Boolean> migration = new FutureTask<>(() -> {
+            tool.migrate(kind, database, own, outbox);
+            return true;
+        });
+        try (Connection longImport = database.getConnection()) {
+            longImport.setAutoCommit(false);
+            Statements.on(longImport).execute("DELETE FROM coordkit_outbox");
+            new Thread(migration).start();
+
+            assertThat(migration)
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("timeout");
+        }
+        tool.repair(kind, database, own, outbox);
+        tool.migrate(kind, database, own, outbox);
+        Shop.execute(database, "UPDATE coordkit_outbox SET headers = NULL");
+    }
+
+    private static String parametersInTheManual(MigrationTool tool) throws IOException {
+        return Files.readAllLines(Path.of("../docs/production/tables.md")).stream()
+                .filter(line -> line.startsWith("spring." + tool.name().toLowerCase(Locale.ROOT) + ".url="))
+                .map(line -> line.substring(line.indexOf('?') + 1))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The tools store checksums. So even a new comment would fail the migration of an application. */
