@@ -37,6 +37,7 @@ final class NativeHints implements RuntimeHintsRegistrar {
             "com.zaxxer.hikari.pool.HikariPool",
             "org.apache.tomcat.jdbc.pool.DataSource",
             "org.apache.commons.dbcp2.BasicDataSource",
+            "com.alibaba.druid.pool.DruidDataSource",
             "com.mysql.cj.jdbc.JdbcConnection",
             "com.mysql.cj.jdbc.JdbcPropertySetImpl",
             "com.mysql.cj.conf.BooleanProperty");

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class SettingsChecks {
     private static final String POOL = "spring.datasource.";
     private static final List<String> POOL_SIZES =
-            List.of("hikari.maximum-pool-size", "tomcat.max-active", "dbcp2.max-total");
+            List.of("hikari.maximum-pool-size", "tomcat.max-active", "dbcp2.max-total", "druid.max-active");
     private static final int POOL_FOR_LOCKS = 3;
     private static final int POOL_FOR_SPARES = 7;
     private static final int HIKARI_POOL = 10;
