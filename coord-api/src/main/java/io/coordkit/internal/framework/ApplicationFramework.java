@@ -63,6 +63,13 @@ public interface ApplicationFramework {
      */
     default void requireSynchronous(String name, Object code, Class<?> type) {}
 
+    /**
+     * Refuses a setup in which {@link #run} would always fail. May borrow a connection.
+     *
+     * @throws ConfigurationException with the remedy
+     */
+    default void requireUsable() {}
+
     /** Whether {@link #run} borrows on the caller's thread. It then cannot use a spare connection. */
     default boolean borrowsAsCaller() {
         return false;

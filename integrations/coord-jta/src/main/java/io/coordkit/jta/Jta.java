@@ -26,7 +26,8 @@ public final class Jta {
      * of the application keeps using the pool. The result is thread-safe.
      *
      * @param pool must enlist its connections with the manager, and give each transaction one connection. Otherwise
-     *     transactions fail with a {@link io.coordkit.ConfigurationException} before they write
+     *     a {@link io.coordkit.ConfigurationException} ends the start of participants and of sagas with local steps.
+     *     Other transactions fail with it before they write
      */
     public static DataSource dataSource(DataSource pool, TransactionManager manager) {
         Objects.requireNonNull(pool, "pool");

@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.pool.EnlistingPool;
 import io.coordkit.txn.TxnException;
 import jakarta.transaction.InvalidTransactionException;
+import jakarta.transaction.NotSupportedException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
@@ -37,6 +38,26 @@ final class JtaFramework implements ApplicationFramework {
     @Override
     public boolean borrowsAsCaller() {
         return true;
+    }
+
+    @Override
+    public void requireUsable() {
+        if (pool.isChecked()) {
+            return;
+        }
+        Runnable resume = pause();
+        try {
+            manager.begin();
+            try {
+                EnlistingPool.close(pool.borrow());
+            } finally {
+                manager.rollback();
+            }
+        } catch (SQLException | NotSupportedException | SystemException e) {
+            log.debug("The pool could not be checked. The first transaction checks it", e);
+        } finally {
+            resume.run();
+        }
     }
 
     @Override

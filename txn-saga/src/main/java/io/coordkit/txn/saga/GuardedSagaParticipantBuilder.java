@@ -99,6 +99,7 @@ public final class GuardedSagaParticipantBuilder {
                     session.dialect(), tables.ensure(session, SagaGuardTable.NAME, GuardedSagaParticipant.class));
         });
         UserCodeRunner runner = new UserCodeRunner(client, framework);
+        runner.requireUsable();
         runner.reserve();
         SqlExecutor database = runner.executor();
         SagaGuardTable table = new SagaGuardTable(found.dialect(), found.table(), logic.name());

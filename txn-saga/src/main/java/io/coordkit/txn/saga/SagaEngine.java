@@ -105,6 +105,9 @@ final class SagaEngine {
         if (!steps.waits().isEmpty()) {
             store.waits().state().require(saga + " has a step that waits, and so");
         }
+        if (steps.entries().stream().anyMatch(step -> step.kind() == StepList.Kind.LOCAL)) {
+            runner.requireUsable();
+        }
         for (String participant : steps.participants()) {
             if (!options.participants().containsKey(participant)) {
                 throw new ConfigurationException(saga + " calls participant '" + participant + "', which is not"

@@ -65,6 +65,7 @@ final class GuardedBranches implements ParticipantBranches {
                     ClosedProcesses.open(session, tables, table));
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
+        runner.requireUsable();
         runner.reserve();
         TccGuardTable table = new TccGuardTable(found.layout(), runtime.name(), runtime.ttl(), runtime.retention());
         GuardedBranches branches = new GuardedBranches(

@@ -20,6 +20,11 @@ public final class EnlistingPool {
         this.pool = pool;
     }
 
+    /** Whether {@link #borrow} has accepted the pool. */
+    public boolean isChecked() {
+        return isChecked;
+    }
+
     /** The caller closes the connection, which does not end its transaction. */
     public Connection borrow() throws SQLException {
         Connection connection = fromPool();
@@ -64,9 +69,10 @@ public final class EnlistingPool {
 
     private static ConfigurationException notEnlisting() {
         return new ConfigurationException(
-                "The pool of Jta.dataSource does not give each JTA transaction one connection, so"
-                        + " Coordkit's row and your writes would not commit together. Pass a pool that takes part in"
-                        + " the transactions of this manager");
+                "The pool of Jta.dataSource does not lend the connection of the open JTA transaction, so Coordkit"
+                        + " cannot be sure that its row and your writes commit together. Pass a pool that takes part in"
+                        + " the transactions of this manager as soon as it lends a connection, such as Agroal. The pool"
+                        + " of Atomikos does that later, and is not supported");
     }
 
     public static void close(Connection connection) {

@@ -119,6 +119,11 @@ public final class UserCodeRunner {
         return executor;
     }
 
+    /** Call this at the start of a part that certainly has steps; see {@link ApplicationFramework#requireUsable}. */
+    public void requireUsable() {
+        framework.requireUsable();
+    }
+
     /** Starts to keep a spare connection; see {@link SqlExecutor#reserve}. */
     public void reserve() {
         if (!framework.borrowsAsCaller()) {
