@@ -10,7 +10,7 @@ import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.Nesting;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.logging.LogContext;
@@ -119,7 +119,7 @@ class ParticipantEntryTest {
         CallLimit endpoint = CallLimit.atLeast(Duration.ofSeconds(5));
         Code look = connection -> seen.addAll(List.of(Nesting.current().depth(), endpoint.ofThisCall()));
 
-        BudgetPlace.serve(
+        BudgetPermit.serve(
                 "mail",
                 () -> CallContext.here(TRACE).withLimit(Duration.ofHours(1)).call(() -> {
                     assertThat(endpoint.ofThisCall()).hasHours(1);

@@ -145,10 +145,10 @@ class OneBudgetTest {
         }
     }
 
-    /** Other orders fill the participant's threads, and wait for the places that the steps have. */
+    /** Other orders fill the participant's threads, and wait for the permits that the steps have. */
     @ParameterizedTest
     @ValueSource(ints = {2, 4})
-    void stepsThatRunTransactionsWithLocalTries_needNoSecondPlace(int poolSize) throws Exception {
+    void stepsThatRunTransactionsWithLocalTries_needNoSecondPermit(int poolSize) throws Exception {
         try (PooledShop shop = new PooledShop(poolSize)) {
             CoordkitSetup setup = withParticipants(Coordkit.on(shop.pool));
             Saga<String> pay = saga("pay", connection -> order(setup.kit(), WALLET));
@@ -212,7 +212,7 @@ class OneBudgetTest {
         }
     }
 
-    /** During the outside calls, the pool shows no connections, so more deliveries begin than the budget has places. */
+    /** During the outside calls, the pool shows no connections, so more deliveries begin than the budget has permits. */
     @Test
     void deliveriesThatWriteAfterAnOutsideCall_stayInTheBudget() throws Exception {
         CountDownLatch calls = new CountDownLatch(8);
@@ -239,7 +239,7 @@ class OneBudgetTest {
     }
 
     @Test
-    void messagesFromAnotherService_takeAPlaceForTheirInbox() throws Exception {
+    void messagesFromAnotherService_takeAPermitForTheirInbox() throws Exception {
         try (PooledShop shop = new PooledShop(10);
                 Coordkit kit = withParticipants(Coordkit.on(shop.pool)).open();
                 Connection job = shop.lockStock()) {

@@ -16,15 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares a limited number of places, such as threads or permits, between kinds of work. A kind is any object with
+ * Shares a limited number of permits, such as those for threads, between kinds of work. A kind is any object with
  * {@code equals}: a step, an operation, or the repeats of one. Participants, coordinators, sagas and deliveries all use
  * this class. Thread-safe. Callbacks run outside its lock.
  *
  * <h2>Shares</h2>
  *
- * A free place goes to a kind that runs nothing, or else to the oldest request. So a backlog of confirms slows the new
+ * A free permit goes to a kind that runs nothing, or else to the oldest request. So a backlog of confirms slows the new
  * tries down, but stops no other kind. A call that hangs cannot be ended from outside. After {@link #STALL}, it counts
- * as stalled, and the {@link ShareLimit} may grant places to other kinds. It counts as hanging if it also takes three
+ * as stalled, and the {@link ShareLimit} may grant permits to other kinds. It counts as hanging if it also takes three
  * times as long as answers usually do. Only then may its own kind grow, because more calls would make a slow service
  * slower.
  *
@@ -56,10 +56,10 @@ public final class FairShares {
     private final ShareLimit limit;
     private final Scheduler timer;
 
-    /** The kinds that run or wait, in the order in which they last got a place. */
+    /** The kinds that run or wait, in the order in which they last got a permit. */
     private final Map<Object, Kind> kinds = new LinkedHashMap<>();
 
-    private final Set<Place> taken = new HashSet<>();
+    private final Set<Permit> taken = new HashSet<>();
     private int waiting;
     private int stalled;
     private int hanging;
@@ -89,7 +89,7 @@ public final class FairShares {
         }
     }
 
-    private record Request(long since, long maxWait, Consumer<Place> granted, Runnable turnedAway) {}
+    private record Request(long since, long maxWait, Consumer<Permit> granted, Runnable turnedAway) {}
 
     /** @param timer the caller closes it */
     public FairShares(ShareLimit limit, Scheduler timer) {
@@ -97,18 +97,18 @@ public final class FairShares {
         this.timer = timer;
     }
 
-    /** Takes a place if the kind can have one now. */
-    public synchronized Optional<Place> tryTake(Object name) {
+    /** Takes a permit if the kind can have one now. */
+    public synchronized Optional<Permit> tryTake(Object name) {
         Kind kind = kind(name);
-        return kind.queue.isEmpty() && mayStart(kind) ? Optional.of(new Place(kind)) : Optional.empty();
+        return kind.queue.isEmpty() && mayStart(kind) ? Optional.of(new Permit(kind)) : Optional.empty();
     }
 
     /** Runs one of the two callbacks, now or later. They must be short, because they may run on the timer's thread. */
-    public void request(Object name, Duration maxWait, Consumer<Place> granted, Runnable turnedAway) {
-        Optional<Place> place;
+    public void request(Object name, Duration maxWait, Consumer<Permit> granted, Runnable turnedAway) {
+        Optional<Permit> permit;
         synchronized (this) {
-            place = tryTake(name);
-            if (place.isEmpty()) {
+            permit = tryTake(name);
+            if (permit.isEmpty()) {
                 Kind kind = kinds.computeIfAbsent(name, Kind::new);
                 kind.queue.add(new Request(timer.nanoTime(), maxWait.toNanos(), granted, turnedAway));
                 kind.hasMaxWaits |= !maxWait.equals(NO_LIMIT);
@@ -116,7 +116,7 @@ public final class FairShares {
                 watch();
             }
         }
-        place.ifPresent(granted);
+        permit.ifPresent(granted);
     }
 
     /** The number of requests of this kind that wait. */
@@ -135,7 +135,7 @@ public final class FairShares {
             return kind.running < Math.min(limit.mostPerKind(), limit.sharedWith(kind.hanging - connectionsInUse));
         }
         if (free == 0 && limit.reserved() == 1) {
-            return kind.running < limit.shared(); // two kinds may use all places together
+            return kind.running < limit.shared(); // two kinds may use all permits together
         }
         return kind.running < free + limit.reserved() || (kind.running == 0 && stalled > 0 && hasExtra());
     }
@@ -145,14 +145,14 @@ public final class FairShares {
         return limit.extra() > 0 && taken.size() < limit.most();
     }
 
-    /** Gives away all places that are free, and returns the callbacks. */
+    /** Gives away all permits that are free, and returns the callbacks. */
     private List<Runnable> grant() {
         List<Runnable> callbacks = new ArrayList<>();
         for (Kind kind = next(); kind != null; kind = next()) {
             Request request = kind.queue.remove();
             waiting--;
-            Place place = new Place(kind);
-            callbacks.add(() -> request.granted().accept(place));
+            Permit permit = new Permit(kind);
+            callbacks.add(() -> request.granted().accept(permit));
         }
         return callbacks;
     }
@@ -187,7 +187,7 @@ public final class FairShares {
         synchronized (this) {
             long now = timer.nanoTime();
             connectionsInUse = inUse;
-            taken.forEach(place -> place.noteStall(now));
+            taken.forEach(permit -> permit.noteStall(now));
             callbacks = grant();
             List.copyOf(kinds.values()).stream()
                     .filter(kind -> kind.hasMaxWaits)
@@ -224,13 +224,13 @@ public final class FairShares {
     }
 
     /** The right to run one call. */
-    public final class Place implements AutoCloseable {
+    public final class Permit implements AutoCloseable {
         private final Kind kind;
         private long since = timer.nanoTime();
         private boolean isStalled;
         private boolean hangs;
 
-        private Place(Kind kind) {
+        private Permit(Kind kind) {
             this.kind = kind;
             kind.running++;
             taken.add(this);
@@ -251,7 +251,7 @@ public final class FairShares {
             hangs = hangsNow;
         }
 
-        /** Notes that the call has got a definite answer. A further call in this place counts its time from now. */
+        /** Notes that the call has got a definite answer. A further call with this permit counts its time from now. */
         void answered() {
             synchronized (FairShares.this) {
                 long now = timer.nanoTime();
@@ -262,16 +262,16 @@ public final class FairShares {
         }
 
         /**
-         * Gives this place up, and takes one for the next step of the same work, ahead of the queue. Empty if that kind
-         * has its share, or if a kind waits that runs nothing. The caller must then {@link #close} this place soon.
+         * Gives this permit up, and takes one for the next step of the same work, ahead of the queue. Empty if that kind
+         * has its share, or if a kind waits that runs nothing. The caller must then {@link #close} this permit soon.
          */
-        Optional<Place> exchange(Object name) {
+        Optional<Permit> exchange(Object name) {
             synchronized (FairShares.this) {
                 leave();
                 Kind other = next();
                 Kind wanted = kind(name);
                 boolean mustYield = other != null && other.running == 0 && other != kind && other != wanted;
-                return !mustYield && mayStart(wanted) ? Optional.of(new Place(wanted)) : Optional.empty();
+                return !mustYield && mayStart(wanted) ? Optional.of(new Permit(wanted)) : Optional.empty();
             }
         }
 
@@ -283,7 +283,7 @@ public final class FairShares {
             }
         }
 
-        /** Frees the place, and runs the callbacks of the requests that get one now. Idempotent. */
+        /** Frees the permit, and runs the callbacks of the requests that get one now. Idempotent. */
         @Override
         public void close() {
             List<Runnable> callbacks;

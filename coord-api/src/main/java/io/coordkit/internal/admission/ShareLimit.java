@@ -5,44 +5,44 @@ import java.util.function.IntSupplier;
 /**
  * How many calls may run at once under {@link FairShares}. Immutable.
  *
- * @param shared the places that every kind of work may take
- * @param reserved further places, for kinds that run few calls
- * @param extra further places while calls are stalled, at most one for each kind
- * @param mostPerKind how many places one kind can get while its calls hang
- * @param connectionsInUse that many stalled calls may be waiting in the database, so they bring their kind no places
+ * @param shared the permits that every kind of work may take
+ * @param reserved further permits, for kinds that run few calls
+ * @param extra further permits while calls are stalled, at most one for each kind
+ * @param mostPerKind how many permits one kind can get while its calls hang
+ * @param connectionsInUse that many stalled calls may be waiting in the database, so they bring their kind no permits
  */
 public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, IntSupplier connectionsInUse) {
     private static final int MOST_EXTRA = 3;
     private static final int MOST_PER_KIND = 128;
-    private static final int PLACES_PER_RESERVED = 8;
+    private static final int PERMITS_PER_RESERVED = 8;
 
     /** With this factor, a hundred calls that hang have all begun after two stall times. */
-    private static final int PLACES_PER_HANGING = 4;
+    private static final int PERMITS_PER_HANGING = 4;
 
     /**
-     * A limit that is never exceeded, as for a number that the user has set. One or two places are too few to share.
+     * A limit that is never exceeded, as for a number that the user has set. One or two permits are too few to share.
      */
-    public static ShareLimit exactly(int places) {
-        int reserved = places <= 2 ? 0 : Math.max(1, places / PLACES_PER_RESERVED);
-        return new ShareLimit(places - reserved, reserved, 0, places - reserved, () -> 0);
+    public static ShareLimit exactly(int permits) {
+        int reserved = permits <= 2 ? 0 : Math.max(1, permits / PERMITS_PER_RESERVED);
+        return new ShareLimit(permits - reserved, reserved, 0, permits - reserved, () -> 0);
     }
 
     /** A limit for a queue with only one kind of work, which needs no reserve. */
-    public static ShareLimit forOneKind(int places) {
-        return new ShareLimit(places, 0, 0, places, () -> 0);
+    public static ShareLimit forOneKind(int permits) {
+        return new ShareLimit(permits, 0, 0, permits, () -> 0);
     }
 
-    /** The default for the steps of sagas. While calls are stalled, up to three other kinds get a place. */
-    public static ShareLimit withExtras(int places) {
-        return new ShareLimit(places, 0, Math.min(MOST_EXTRA, (places + 1) / 2), places, () -> 0);
+    /** The default for the steps of sagas. While calls are stalled, up to three other kinds get a permit. */
+    public static ShareLimit withExtras(int permits) {
+        return new ShareLimit(permits, 0, Math.min(MOST_EXTRA, (permits + 1) / 2), permits, () -> 0);
     }
 
     /**
-     * The default for calls to other services, which cost only a thread. Calls that hang bring more places, up to 128
+     * The default for calls to other services, which cost only a thread. Calls that hang bring more permits, up to 128
      * for one kind and twice as many for all.
      */
-    public static ShareLimit growing(int places, IntSupplier connectionsInUse) {
-        return new ShareLimit(places, 0, MOST_EXTRA, MOST_PER_KIND, connectionsInUse);
+    public static ShareLimit growing(int permits, IntSupplier connectionsInUse) {
+        return new ShareLimit(permits, 0, MOST_EXTRA, MOST_PER_KIND, connectionsInUse);
     }
 
     /** The greatest number of calls while none is stalled. */
@@ -59,8 +59,8 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
         return mostPerKind > shared ? 2 * mostPerKind : shared;
     }
 
-    /** The number of shared places while that many calls hang outside the database. */
+    /** The number of shared permits while that many calls hang outside the database. */
     int sharedWith(int hanging) {
-        return (int) Math.min(mostShared(), shared + (long) PLACES_PER_HANGING * Math.max(0, hanging));
+        return (int) Math.min(mostShared(), shared + (long) PERMITS_PER_HANGING * Math.max(0, hanging));
     }
 }

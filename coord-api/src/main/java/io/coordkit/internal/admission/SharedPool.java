@@ -53,7 +53,7 @@ public final class SharedPool {
         if (isShutDown.get() || unfinished.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
             return false;
         }
-        shares.request(kind, maxWait, place -> start(place, task), () -> finish(turnedAway));
+        shares.request(kind, maxWait, permit -> start(permit, task), () -> finish(turnedAway));
         return true;
     }
 
@@ -76,8 +76,8 @@ public final class SharedPool {
         if (worker == null || worker.pool() != this) {
             return false;
         }
-        Optional<FairShares.Place> next = worker.place.exchange(kind);
-        next.ifPresent(place -> worker.place = place);
+        Optional<FairShares.Permit> next = worker.permit.exchange(kind);
+        next.ifPresent(permit -> worker.permit = permit);
         return next.isPresent();
     }
 
@@ -85,17 +85,17 @@ public final class SharedPool {
     public static void answered() {
         Worker worker = CURRENT.get();
         if (worker != null) {
-            worker.place.answered();
+            worker.permit.answered();
         }
     }
 
-    private void start(FairShares.Place place, Runnable task) {
+    private void start(FairShares.Permit permit, Runnable task) {
         Worker worker = CURRENT.get();
-        if (worker != null && worker.task == null) { // this thread has just freed the place
-            worker.place = place;
+        if (worker != null && worker.task == null) { // this thread has just freed the permit
+            worker.permit = permit;
             worker.task = task;
         } else {
-            threads.execute(new Worker(place, task));
+            threads.execute(new Worker(permit, task));
         }
     }
 
@@ -132,11 +132,11 @@ public final class SharedPool {
     }
 
     private final class Worker implements Runnable {
-        private FairShares.Place place;
+        private FairShares.Permit permit;
         private @Nullable Runnable task;
 
-        Worker(FairShares.Place place, Runnable task) {
-            this.place = place;
+        Worker(FairShares.Permit permit, Runnable task) {
+            this.permit = permit;
             this.task = task;
         }
 
@@ -152,7 +152,7 @@ public final class SharedPool {
                     Thread.interrupted(); // an interrupt was meant for the task before
                     finish(task);
                     task = null;
-                    place.close();
+                    permit.close();
                 }
             } finally {
                 CURRENT.remove();

@@ -1,7 +1,7 @@
 package io.coordkit.internal.budget;
 
 /**
- * The numbers of places in a {@link ConnectionBudget}. Each is at least one. Immutable.
+ * The numbers of permits in a {@link ConnectionBudget}. Each is at least one. Immutable.
  *
  * @param most leaves a tenth of the pool to the application, and at least one connection
  * @param usual leaves as many again to nested work, and to kinds that run nothing

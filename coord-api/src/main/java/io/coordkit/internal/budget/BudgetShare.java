@@ -17,7 +17,7 @@ public final class BudgetShare {
     /** The other running calls. */
     int unseen;
 
-    /** Orders the kinds by when they last got a place. */
+    /** Orders the kinds by when they last got a permit. */
     long lastTurn;
 
     private int samplesOutside;
@@ -38,7 +38,7 @@ public final class BudgetShare {
         return samplesOutside >= SAMPLES_FOR_OUTSIDE;
     }
 
-    /** The number of places that this kind uses. */
+    /** The number of permits that this kind uses. */
     int used(BudgetLimits limits) {
         return holding + (callsOutside() ? 0 : Math.min(unseen, limits.perKind()));
     }

@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how many connections of one pool the steps and deliveries of all parts use together. The application's own
- * calls, outside calls and Coordkit's short statements take no place. Thread-safe.
+ * calls, outside calls and Coordkit's short statements take no permit. Thread-safe.
  *
- * <p>A call asks for its place once it has a thread. So few calls wait here, and the long queues stay with {@link
- * io.coordkit.internal.admission.FairShares}. A free place goes to the kind that uses the fewest, within the
+ * <p>A call asks for its permit once it has a thread. So few calls wait here, and the long queues stay with {@link
+ * io.coordkit.internal.admission.FairShares}. A free permit goes to the kind that uses the fewest, within the
  * {@link BudgetLimits}.
  *
  * <p>Two calls may pass these limits, and then prefer the spare connection. One is a {@link Nesting nested} call, if no
- * other of its depth runs: the calls that have the places may all be waiting for it. The other is one step of a further
+ * other of its depth runs: the calls that have the permits may all be waiting for it. The other is one step of a further
  * kind, while all running steps are stalled.
  */
 public final class ConnectionBudget {
-    /** Grants every place at once: for a pool of unknown size, and for a number of threads that the user has set. */
+    /** Grants every permit at once: for a pool of unknown size, and for a number of threads that the user has set. */
     public static final ConnectionBudget NONE = new ConnectionBudget(null);
 
     private static final Duration CHECK_EVERY = Duration.ofMillis(100);
@@ -34,8 +34,8 @@ public final class ConnectionBudget {
     private final @Nullable PoolLoad pool;
 
     // All guarded by this.
-    private final List<BudgetPlace> waiting = new ArrayList<>();
-    private final Set<BudgetPlace> running = new HashSet<>();
+    private final List<BudgetPermit> waiting = new ArrayList<>();
+    private final Set<BudgetPermit> running = new HashSet<>();
     private final Set<BudgetShare> active = new HashSet<>();
     private final Map<String, BudgetShare> served = new HashMap<>();
     private long turns;
@@ -55,26 +55,26 @@ public final class ConnectionBudget {
     }
 
     /**
-     * Waits for a place. Empty if the call is no longer wanted, or if the thread is interrupted.
+     * Waits for a permit. Empty if the call is no longer wanted, or if the thread is interrupted.
      *
      * @param depth see {@link Nesting#depth}
      * @param isWanted is asked ten times a second during a wait, and at its end
      */
-    public Optional<BudgetPlace> take(BudgetShare share, int depth, BooleanSupplier isWanted) {
-        BudgetPlace place = new BudgetPlace(this, share, depth);
-        return !isLimited() || await(place, isWanted) ? Optional.of(place) : Optional.empty();
+    public Optional<BudgetPermit> take(BudgetShare share, int depth, BooleanSupplier isWanted) {
+        BudgetPermit permit = new BudgetPermit(this, share, depth);
+        return !isLimited() || await(permit, isWanted) ? Optional.of(permit) : Optional.empty();
     }
 
-    private boolean await(BudgetPlace place, BooleanSupplier isWanted) {
+    private boolean await(BudgetPermit permit, BooleanSupplier isWanted) {
         boolean isGranted = false;
         try {
             synchronized (this) {
-                waiting.add(place);
+                waiting.add(permit);
                 grant();
             }
-            isGranted = place.granted.tryAcquire();
+            isGranted = permit.granted.tryAcquire();
             while (!isGranted) {
-                boolean hasTurn = place.granted.tryAcquire(CHECK_EVERY.toNanos(), TimeUnit.NANOSECONDS);
+                boolean hasTurn = permit.granted.tryAcquire(CHECK_EVERY.toNanos(), TimeUnit.NANOSECONDS);
                 if (!isWanted.getAsBoolean()) {
                     break;
                 }
@@ -87,7 +87,7 @@ public final class ConnectionBudget {
             Thread.currentThread().interrupt();
         } finally {
             if (!isGranted) {
-                leave(place);
+                leave(permit);
             }
         }
         return isGranted;
@@ -99,12 +99,12 @@ public final class ConnectionBudget {
         }
         sample(pool);
         BudgetLimits limits = limits();
-        Comparator<BudgetPlace> order = Comparator.<BudgetPlace>comparingInt(place -> place.share.used(limits))
-                .thenComparingLong(place -> place.share.lastTurn);
+        Comparator<BudgetPermit> order = Comparator.<BudgetPermit>comparingInt(permit -> permit.share.used(limits))
+                .thenComparingLong(permit -> permit.share.lastTurn);
         while (!waiting.isEmpty()) {
             int used = used(pool, limits);
-            BudgetPlace next = waiting.stream()
-                    .filter(place -> mayStart(place, used, limits))
+            BudgetPermit next = waiting.stream()
+                    .filter(permit -> mayStart(permit, used, limits))
                     .min(order)
                     .orElse(null);
             if (next == null) {
@@ -133,25 +133,25 @@ public final class ConnectionBudget {
         return Math.max(certain, Math.min(possible, load.inUse() - load.kept() + coming));
     }
 
-    private boolean mayStart(BudgetPlace place, int used, BudgetLimits limits) {
-        if (!place.isHolding && place.share.callsOutside()) {
+    private boolean mayStart(BudgetPermit permit, int used, BudgetLimits limits) {
+        if (!permit.isHolding && permit.share.callsOutside()) {
             return true;
         }
-        boolean isNested = place.depth > 0;
-        if (isNested && running.stream().allMatch(each -> each.depth < place.depth)) {
+        boolean isNested = permit.depth > 0;
+        if (isNested && running.stream().allMatch(each -> each.depth < permit.depth)) {
             return true;
         }
-        int ofKind = place.share.used(limits);
+        int ofKind = permit.share.used(limits);
         if (ofKind > 0) {
             return used < (isNested ? limits.most() : limits.usual()) && ofKind < limits.perKind();
         }
-        return used < limits.most() || mayPassStalled(place);
+        return used < limits.most() || mayPassStalled(permit);
     }
 
     /** Without a spare connection, the step would take the one that a nested call of the stalled steps may need. */
-    private boolean mayPassStalled(BudgetPlace place) {
+    private boolean mayPassStalled(BudgetPermit permit) {
         long now = System.nanoTime();
-        return !place.share.isOpaque
+        return !permit.share.isOpaque
                 && pool != null
                 && pool.hasSpareForSteps()
                 && running.stream().allMatch(each -> !each.isHolding || (each.isStalled(now) && !each.isBeyondLimit));
@@ -183,66 +183,66 @@ public final class ConnectionBudget {
     }
 
     /**
-     * Notes that a delivery borrows a connection. It waits if others have got its place during an outside call. Returns
+     * Notes that a delivery borrows a connection. It waits if others have got its permit during an outside call. Returns
      * false after an interrupt.
      */
-    boolean beginHolding(BudgetPlace place) {
+    boolean beginHolding(BudgetPermit permit) {
         if (pool == null) {
             return true;
         }
         synchronized (this) {
-            BudgetShare share = place.share;
+            BudgetShare share = permit.share;
             BudgetLimits limits = limits();
             boolean hasCounted =
-                    remove(place) && !share.callsOutside() && share.holding + share.unseen < limits.perKind();
-            boolean isExpected = place.mayStillBorrow(System.nanoTime());
-            place.isHolding = true;
-            if (hasCounted && (isExpected || mayStart(place, used(pool, limits), limits))) {
-                add(place);
+                    remove(permit) && !share.callsOutside() && share.holding + share.unseen < limits.perKind();
+            boolean isExpected = permit.mayStillBorrow(System.nanoTime());
+            permit.isHolding = true;
+            if (hasCounted && (isExpected || mayStart(permit, used(pool, limits), limits))) {
+                add(permit);
                 return true;
             }
         }
-        return await(place, () -> true);
+        return await(permit, () -> true);
     }
 
-    void endHolding(BudgetPlace place) {
+    void endHolding(BudgetPermit permit) {
         if (isLimited()) {
             synchronized (this) {
-                remove(place);
-                place.isHolding = false;
-                add(place);
+                remove(permit);
+                permit.isHolding = false;
+                add(permit);
                 grant();
             }
         }
     }
 
-    void leave(BudgetPlace place) {
+    void leave(BudgetPermit permit) {
         if (isLimited()) {
             synchronized (this) {
-                if (remove(place) || waiting.remove(place)) {
-                    place.granted.drainPermits();
+                if (remove(permit) || waiting.remove(permit)) {
+                    permit.granted.drainPermits();
                     grant();
                 }
             }
         }
     }
 
-    private void add(BudgetPlace place) {
-        running.add(place);
-        count(place, 1);
+    private void add(BudgetPermit permit) {
+        running.add(permit);
+        count(permit, 1);
     }
 
-    private boolean remove(BudgetPlace place) {
-        boolean wasRunning = running.remove(place);
+    private boolean remove(BudgetPermit permit) {
+        boolean wasRunning = running.remove(permit);
         if (wasRunning) {
-            count(place, -1);
+            count(permit, -1);
         }
         return wasRunning;
     }
 
-    private void count(BudgetPlace place, int change) {
-        BudgetShare share = place.share;
-        if (place.isHolding) {
+    private void count(BudgetPermit permit, int change) {
+        BudgetShare share = permit.share;
+        if (permit.isHolding) {
             share.holding += change;
         } else {
             share.unseen += change;

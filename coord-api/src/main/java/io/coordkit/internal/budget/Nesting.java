@@ -3,7 +3,7 @@ package io.coordkit.internal.budget;
 import java.util.function.Supplier;
 
 /**
- * The step or delivery on whose behalf a call is made. That work may keep its place in a {@link ConnectionBudget} while
+ * The step or delivery on whose behalf a call is made. That work may keep its permit in a {@link ConnectionBudget} while
  * it waits for the call. Code that passes a call to another thread takes this object along. Thread-safe.
  */
 public final class Nesting {

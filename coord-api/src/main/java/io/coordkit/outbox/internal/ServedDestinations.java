@@ -2,7 +2,7 @@ package io.coordkit.outbox.internal;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.SharedPool;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.Throttle;
@@ -77,7 +77,8 @@ public final class ServedDestinations {
         }
         if (earlier == null) {
             boolean isRepeat = message.attempt() > 1;
-            Supplier<Message> delivery = () -> BudgetPlace.serve(message.destination(), () -> deliver(target, message));
+            Supplier<Message> delivery =
+                    () -> BudgetPermit.serve(message.destination(), () -> deliver(target, message));
             var unused = threads.call(message.destination(), isRepeat, () -> context.call(delivery))
                     .whenComplete((delivered, failure) -> end(key, message, failure));
         } else {

@@ -27,10 +27,10 @@ class FairSharesTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     private final Timer timer = new Timer();
-    private final Map<String, Deque<FairShares.Place>> running = new HashMap<>();
+    private final Map<String, Deque<FairShares.Permit>> running = new HashMap<>();
 
     @Test
-    void aSetLimitIsNeverExceeded_andOneKindLeavesAPlace() {
+    void aSetLimitIsNeverExceeded_andOneKindLeavesAPermit() {
         FairShares shares = new FairShares(ShareLimit.exactly(8), timer);
         ask(shares, "locked", 100);
         ask(shares, "healthy", 5);
@@ -38,14 +38,16 @@ class FairSharesTest {
         timer.advance(Duration.ofMinutes(1));
         assertThat(counts("locked", "healthy", "third")).containsExactly(7, 1, 0);
 
-        places("healthy").remove().close();
-        places("healthy").remove().close();
+        permits("healthy").remove().close();
+        permits("healthy").remove().close();
 
-        assertThat(places("third")).as("a backlog does not keep the last place").hasSize(1);
+        assertThat(permits("third"))
+                .as("a backlog does not keep the last permit")
+                .hasSize(1);
     }
 
     @Test
-    void otherKindsGetAnExtraPlace_onlyAfterAStall() {
+    void otherKindsGetAnExtraPermit_onlyAfterAStall() {
         FairShares shares = new FairShares(ShareLimit.withExtras(5), timer);
         List.of("a", "b", "c", "d", "e").forEach(kind -> ask(shares, kind, 100));
         timer.advance(Duration.ofSeconds(1));
@@ -58,17 +60,17 @@ class FairSharesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 128", "8, 8"})
-    void callsThatHangBringMorePlaces_unlessTheyMayHoldConnections(int connections, int places) {
+    void callsThatHangBringMorePermits_unlessTheyMayHoldConnections(int connections, int permits) {
         FairShares shares = new FairShares(ShareLimit.growing(8, () -> connections), timer);
         ask(shares, "hanging", 1_000);
 
         timer.advance(Duration.ofSeconds(3));
-        assertThat(places("hanging")).hasSize(places);
+        assertThat(permits("hanging")).hasSize(permits);
         timer.advance(Duration.ofMinutes(1));
         ask(shares, "healthy", 1_000);
 
-        assertThat(places("hanging")).hasSize(places);
-        assertThat(places("healthy")).hasSizeBetween(1, 8);
+        assertThat(permits("hanging")).hasSize(permits);
+        assertThat(permits("healthy")).hasSizeBetween(1, 8);
     }
 
     @Test
@@ -78,12 +80,12 @@ class FairSharesTest {
 
         for (int i = 0; i < 300; i++) { // it answers five calls a second, in their order
             timer.advance(Duration.ofMillis(200));
-            try (FairShares.Place oldest = places("slow").remove()) {
+            try (FairShares.Permit oldest = permits("slow").remove()) {
                 oldest.answered();
             }
         }
 
-        assertThat(places("slow")).hasSize(8);
+        assertThat(permits("slow")).hasSize(8);
     }
 
     /** Each order has a try and a confirm of 200 ms, so the capacity is one order for each tick. */
@@ -133,7 +135,7 @@ class FairSharesTest {
             callAgainAndAgain(shares, refused);
         }
         timer.advance(MAX_WAIT.plusSeconds(1));
-        places("try").remove().close();
+        permits("try").remove().close();
         timer.advance(MAX_WAIT);
         assertThat(refused.getAndSet(0)).isPositive();
 
@@ -149,25 +151,25 @@ class FairSharesTest {
         });
     }
 
-    private Consumer<FairShares.Place> working(Runnable then) {
-        return place -> timer.schedule(Duration.ofMillis(200), () -> {
+    private Consumer<FairShares.Permit> working(Runnable then) {
+        return permit -> timer.schedule(Duration.ofMillis(200), () -> {
             then.run();
-            place.close();
+            permit.close();
         });
     }
 
     private void ask(FairShares shares, String kind, int times) {
         for (int i = 0; i < times; i++) {
-            shares.request(kind, FairShares.NO_LIMIT, places(kind)::add, () -> {});
+            shares.request(kind, FairShares.NO_LIMIT, permits(kind)::add, () -> {});
         }
     }
 
-    private Deque<FairShares.Place> places(String kind) {
+    private Deque<FairShares.Permit> permits(String kind) {
         return running.computeIfAbsent(kind, any -> new ArrayDeque<>());
     }
 
     private List<Integer> counts(String... kinds) {
-        return Stream.of(kinds).map(kind -> places(kind).size()).toList();
+        return Stream.of(kinds).map(kind -> permits(kind).size()).toList();
     }
 
     /** The test kit has a manual scheduler, but depends on this module. */

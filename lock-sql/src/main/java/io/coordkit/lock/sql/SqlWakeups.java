@@ -53,7 +53,7 @@ final class SqlWakeups implements AutoCloseable {
     private static final long TIME_TO_TAKE = 100;
 
     /** A waiter reserves its lock only after this time. Until then, the lock is never idle because of the waiter. */
-    private static final Duration PATIENCE = Duration.ofMillis(100);
+    private static final Duration LONG_WAIT = Duration.ofMillis(100);
 
     private static final int PART_OF_WAIT = 10;
     private static final Duration SHORTEST_STEP = Duration.ofMillis(5);
@@ -188,7 +188,7 @@ final class SqlWakeups implements AutoCloseable {
      */
     private boolean takeForNewWaiter(SqlSession session) throws SQLException {
         List<SqlRequest> all = List.copyOf(waiting.values());
-        if (all.size() != 1 || System.nanoTime() - all.get(0).waitsSince() >= PATIENCE.toNanos()) {
+        if (all.size() != 1 || System.nanoTime() - all.get(0).waitsSince() >= LONG_WAIT.toNanos()) {
             return false;
         }
         SqlRequest waiter = all.get(0);
@@ -214,7 +214,7 @@ final class SqlWakeups implements AutoCloseable {
         }
         long now = System.nanoTime();
         List<SqlRequest> impatient = waiting.values().stream()
-                .filter(each -> now - each.waitsSince() >= PATIENCE.toNanos())
+                .filter(each -> now - each.waitsSince() >= LONG_WAIT.toNanos())
                 .toList();
         rows.reserve(sql, impatient, taken);
         for (SqlRequest each : impatient) {

@@ -78,7 +78,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
 
     @Override
     public TwoPhaseCall awaitPhase2(Duration patience) {
-        terms = terms.withPatience(patience);
+        terms = terms.withPhase2Timeout(patience);
         return this;
     }
 

@@ -98,7 +98,7 @@ public class MistakesTest {
                     "lends connections as they are",
                     "X2 X14 X49",
                     in(
-                            MutantLoader.RUNNER + "LentConnection$Lent",
+                            MutantLoader.RUNNER + "RestrictedConnection$Lent",
                             named("invoke"),
                             MethodCall.invoke(named("call")).withArgument(1, 2))),
             mistake(
@@ -109,7 +109,7 @@ public class MistakesTest {
                     "takes nothing back that it has lent",
                     "X49",
                     in(
-                            MutantLoader.RUNNER + "LentConnection",
+                            MutantLoader.RUNNER + "RestrictedConnection",
                             named("takeBack").or(named("revoke")),
                             StubMethod.INSTANCE)),
             mistake(

@@ -22,7 +22,7 @@ public record Terms(Duration timeout, Duration patience, List<Operation> rounds)
     }
 
     static Terms wrap(TxnTerms terms) {
-        return new Terms(terms.timeout(), terms.patience(), terms.rounds());
+        return new Terms(terms.timeout(), terms.phase2Timeout(), terms.rounds());
     }
 
     TxnTerms unwrap() {
@@ -42,6 +42,6 @@ public record Terms(Duration timeout, Duration patience, List<Operation> rounds)
     }
 
     public Terms withPatience(Duration newPatience) {
-        return wrap(unwrap().withPatience(newPatience));
+        return wrap(unwrap().withPhase2Timeout(newPatience));
     }
 }

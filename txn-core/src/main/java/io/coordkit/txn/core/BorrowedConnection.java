@@ -1,7 +1,7 @@
 package io.coordkit.txn.core;
 
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
-import io.coordkit.jdbc.internal.runner.LentConnection;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.txn.core.internal.sql.CommitBlocker.Check;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,11 +24,11 @@ import java.util.Optional;
 @Deprecated(since = "0.1.0")
 public final class BorrowedConnection {
     private final CommitBlocker keeper;
-    private final LentConnection lent;
+    private final RestrictedConnection lent;
 
     private BorrowedConnection(Connection session, String gid, Doubt doubt) {
         this.keeper = new CommitBlocker(session, gid, doubt::set);
-        this.lent = new LentConnection(session, keeper);
+        this.lent = new RestrictedConnection(session, keeper);
     }
 
     /** Lends a connection with an open transaction to code. Messages name the transaction by its global id (gid). */
@@ -67,7 +67,7 @@ public final class BorrowedConnection {
      * {@code commit} or {@code TRUNCATE}. It is useless to repeat such work. Returns empty for any other failure.
      */
     public static Optional<String> forbidden(Throwable failure) {
-        return LentConnection.forbidden(failure);
+        return RestrictedConnection.forbidden(failure);
     }
 
     /** Refuses all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */

@@ -3,7 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.admission.SharedPool;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.BudgetShare;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.outbox.Destination;
@@ -94,8 +94,8 @@ final class DestinationCalls {
         BudgetShare share = shares.computeIfAbsent(batch.attempt(), any -> BudgetShare.forDeliveries());
         BooleanSupplier hasNext = () -> parts.isRunning() && batch.hasNext(System.nanoTime(), parts.lease());
         while (hasNext.getAsBoolean()) {
-            try (BudgetPlace place = budget.take(share, 0, hasNext).orElse(null)) {
-                if (place == null) {
+            try (BudgetPermit permit = budget.take(share, 0, hasNext).orElse(null)) {
+                if (permit == null) {
                     break;
                 }
                 StoredMessage next = batch.begin(System.nanoTime(), parts.lease());
@@ -103,7 +103,7 @@ final class DestinationCalls {
                     break;
                 }
                 DeliveryAttempt delivery = new DeliveryAttempt(target, batch, next);
-                if (!place.run(delivery::call)) {
+                if (!permit.run(delivery::call)) {
                     batch.leaveThread();
                     return Optional.of(delivery);
                 }

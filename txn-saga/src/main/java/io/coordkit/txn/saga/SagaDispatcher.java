@@ -186,7 +186,7 @@ final class SagaDispatcher {
                         Stream.ofNullable(planOf(saga)).map(plan -> plan.pools().get(saga.stepNo())))
                 .collect(Collectors.groupingBy(pool -> pool, Collectors.counting()))
                 .forEach((pool, count) -> {
-                    if (count > pool.places()) {
+                    if (count > pool.permits()) {
                         lastBacklog = System.nanoTime();
                         pool.callWhenFree();
                     }
@@ -194,14 +194,14 @@ final class SagaDispatcher {
         return found;
     }
 
-    /** A page is longer than its pool has places, so that a backlog shows and brings another scan. */
+    /** A page is longer than its pool has permits, so that a backlog shows and brings another scan. */
     private static Map<List<String>, Integer> pagesOf(SagaPlan<?> plan, int pageFactor) {
         Map<List<String>, Integer> limits = new LinkedHashMap<>();
         List<String> settled = new ArrayList<>();
         for (int step = 0; step < plan.pools().size(); step++) {
             StepPool pool = plan.pools().get(step);
             if (pool.hasRoom()) {
-                limits.put(List.of(SagaQueues.waiting(plan.key(), step)), pageFactor * pool.places() + 1);
+                limits.put(List.of(SagaQueues.waiting(plan.key(), step)), pageFactor * pool.permits() + 1);
                 settled.add(SagaQueues.waiting(SagaPlan.twin(plan.key()), step));
             } else {
                 pool.callWhenFree();

@@ -1,6 +1,6 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Runs one saga while this process owns it. The task ends when the saga has finished or must wait. It also ends if the
  * database fails. The {@link SagaDispatcher} then finds a saga that this process owns but does not run.
  *
- * <p>A task has a place in one {@link StepPool} at a time. Only that pool's thread uses it, except for {@link #latest}.
+ * <p>A task has a permit of one {@link StepPool} at a time. Only that pool's thread uses it, except for {@link #latest}.
  */
 final class SagaTask {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
@@ -36,7 +36,7 @@ final class SagaTask {
     private volatile @Nullable SagaRow latest;
     private volatile boolean hasEnded;
 
-    /** @param pool where the caller has taken a place for this task */
+    /** @param pool where the caller has taken a permit for this task */
     SagaTask(SagaEngine engine, SagaPlan<?> plan, String run, StepPool pool) {
         this.engine = engine;
         this.plan = plan;
@@ -162,13 +162,13 @@ final class SagaTask {
             return attempt.run();
         }
         BooleanSupplier isWanted = () -> engine.isRunning() && !row.isOverdue();
-        try (BudgetPlace place =
+        try (BudgetPermit permit =
                 engine.options.budget().take(pool.connections, 0, isWanted).orElse(null)) {
-            return place != null ? place.run(attempt::run) : engine.store(new SagaChange(row).release(Duration.ZERO));
+            return permit != null ? permit.run(attempt::run) : engine.store(new SagaChange(row).release(Duration.ZERO));
         }
     }
 
-    /** Gives up the task's place. Call this only for a task that was not started. */
+    /** Gives up the task's permit. Call this only for a task that was not started. */
     void end() {
         hasEnded = true;
         engine.suspects.leave(this);

@@ -3,7 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.jdbc.internal.runner.LentConnection;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaContext;
@@ -281,7 +281,7 @@ final class StepAttempt<I> {
         }
         // A forbidden statement, such as a commit, would fail each time.
         boolean isHopeless = row.current().kind() == StepList.Kind.LOCAL
-                && LentConnection.forbidden(failure).isPresent();
+                && RestrictedConnection.forbidden(failure).isPresent();
         if (isHopeless || change.after.attempts >= engine.options.maxAttempts()) {
             return change.stop(SagaRow.Attention.FAILED, error);
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * It admits a few sagas for each thread. All others wait in the database. Thread-safe.
  */
 final class StepPool {
-    private static final int PLACES_PER_THREAD = 8;
+    private static final int PERMITS_PER_THREAD = 8;
 
     /** Kept for sagas from the database, which new sagas would otherwise overtake for as long as the load lasts. */
     private static final int RESERVED_PER_THREAD = 2;
@@ -31,18 +31,18 @@ final class StepPool {
         this.whenFree = whenFree;
     }
 
-    int places() {
-        return threads * PLACES_PER_THREAD;
+    int permits() {
+        return threads * PERMITS_PER_THREAD;
     }
 
     /** Whether a scan of the database is worth its cost. */
     boolean hasRoom() {
-        return places() - admitted.get() >= threads * RESERVED_PER_THREAD;
+        return permits() - admitted.get() >= threads * RESERVED_PER_THREAD;
     }
 
-    /** Takes a place, which the caller must {@link #leave}. Returns false if there is none. */
+    /** Takes a permit, which the caller must {@link #leave}. Returns false if there is none. */
     boolean tryEnter(boolean hasWaited) {
-        int limit = hasWaited ? places() : places() - threads * RESERVED_PER_THREAD;
+        int limit = hasWaited ? permits() : permits() - threads * RESERVED_PER_THREAD;
         return admitted.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
     }
 

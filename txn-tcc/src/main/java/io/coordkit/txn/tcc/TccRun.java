@@ -33,7 +33,7 @@ final class TccRun implements TccCall {
 
     @Override
     public TccCall awaitPhase2(Duration patience) {
-        terms = terms.withPatience(patience);
+        terms = terms.withPhase2Timeout(patience);
         return this;
     }
 

@@ -2,7 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.CoordException;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -47,7 +47,7 @@ public final class SqlExecutor {
         T run(SqlSession session) throws SQLException;
     }
 
-    /** @param isExchanged whether a {@code SpareKeeper} fills the place */
+    /** @param isExchanged whether a {@code SpareKeeper} exchanges the connection */
     private record Reserved(SpareConnection spare, Runnable release, boolean isExchanged) {}
 
     private final ConnectionBorrower connections;
@@ -170,7 +170,7 @@ public final class SqlExecutor {
                 .and(Fact.SPARE_RESERVED, spare != null)
                 .and(Fact.SPARE_CONNECTED, spare != null && spare.hasConnection())
                 .and(Fact.RENEWAL, use == ConnectionUse.RENEWALS && Objects.equals(spare, ownSpare()))
-                .and(Fact.BEYOND_BUDGET, use == ConnectionUse.USER_CODE && BudgetPlace.isCurrentBeyondLimit());
+                .and(Fact.BEYOND_BUDGET, use == ConnectionUse.USER_CODE && BudgetPermit.isCurrentBeyondLimit());
     }
 
     /** Borrows a connection that belongs to no caller. */
@@ -270,9 +270,9 @@ public final class SqlExecutor {
         if (connections.source() instanceof OwnSource || reserved.get() != null) {
             return;
         }
-        Optional<Reserved> place = connections.knownPool().flatMap(this::join).or(this::withoutKeeper);
-        if (place.isPresent() && !reserved.compareAndSet(null, place.get())) {
-            place.get().release().run();
+        Optional<Reserved> spare = connections.knownPool().flatMap(this::join).or(this::withoutKeeper);
+        if (spare.isPresent() && !reserved.compareAndSet(null, spare.get())) {
+            spare.get().release().run();
         }
     }
 

@@ -163,9 +163,9 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         return state.cameWithAutoCommit();
     }
 
-    /** Offers the connection to this place when the session ends. */
-    void keepIn(SpareConnection place) {
-        keeper = place;
+    /** Offers the connection as a spare one when the session ends. */
+    void keepIn(SpareConnection spare) {
+        keeper = spare;
     }
 
     /** Makes the connection go to its pool when the session ends, also if it is a spare one. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.admission.FairShares;
 import io.coordkit.internal.budget.BudgetLimits;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.BudgetShare;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.jdbc.internal.choice.Choice;
@@ -67,7 +67,7 @@ class ConnectionBudgetTest {
     }
 
     /** Takes all permits that this kind gets at once. */
-    private List<BudgetPlace> takeAll(BudgetShare kind, int depth) {
+    private List<BudgetPermit> takeAll(BudgetShare kind, int depth) {
         return Stream.generate(() -> budget.take(kind, depth, () -> false))
                 .limit(pool.getMaximumPoolSize())
                 .takeWhile(Optional::isPresent)
@@ -76,9 +76,9 @@ class ConnectionBudgetTest {
     }
 
     /** Returns once the call has got its permit, or waits for one. */
-    private Future<BudgetPlace> queue(BudgetShare kind) throws InterruptedException {
+    private Future<BudgetPermit> queue(BudgetShare kind) throws InterruptedException {
         CountDownLatch asked = new CountDownLatch(1);
-        CompletableFuture<BudgetPlace> permit = CompletableFuture.supplyAsync(
+        CompletableFuture<BudgetPermit> permit = CompletableFuture.supplyAsync(
                         () -> budget.take(kind, 0, () -> {
                                     asked.countDown();
                                     return true;
@@ -118,10 +118,10 @@ class ConnectionBudgetTest {
     @Test
     void freePermit_goesToTheKindThatHasTheFewest() throws InterruptedException {
         open(10, "STATEMENTS RENEWALS");
-        List<BudgetPlace> ofStock = takeAll(stock, 0);
+        List<BudgetPermit> ofStock = takeAll(stock, 0);
         takeAll(wallet, 0);
-        Future<BudgetPlace> earlier = queue(stock);
-        Future<BudgetPlace> later = queue(wallet);
+        Future<BudgetPermit> earlier = queue(stock);
+        Future<BudgetPermit> later = queue(wallet);
 
         ofStock.get(0).close();
 
@@ -150,7 +150,7 @@ class ConnectionBudgetTest {
         Thread.sleep(FairShares.STALL.toMillis());
 
         assertThat(takeAll(mail, 0)).isEmpty();
-        List<BudgetPlace> passing = takeAll(BudgetShare.forSteps(), 0);
+        List<BudgetPermit> passing = takeAll(BudgetShare.forSteps(), 0);
         Thread.sleep(FairShares.STALL.toMillis());
 
         assertThat(passing).hasSize(1);
@@ -163,8 +163,8 @@ class ConnectionBudgetTest {
     @Test
     void deliveriesWithoutConnections_stopCounting_butWaitForAPermitBeforeATransaction() throws Exception {
         open(2, "STATEMENTS");
-        BudgetPlace hanging = queue(mail).get();
-        BudgetPlace step = queue(stock).get();
+        BudgetPermit hanging = queue(mail).get();
+        BudgetPermit step = queue(stock).get();
         assertThat(queue(mail)).succeedsWithin(TIMEOUT);
 
         assertWaitsFor(step, () -> hanging.run(this::transaction));
@@ -173,21 +173,21 @@ class ConnectionBudgetTest {
     @Test
     void deliveryFromAnotherService_waitsForAPermitBeforeATransaction_butTheApplicationDoesNot() throws Exception {
         open(2, "STATEMENTS");
-        BudgetPlace step = queue(stock).get();
+        BudgetPermit step = queue(stock).get();
 
         assertThat(threads.submit(this::transaction)).succeedsWithin(TIMEOUT);
-        assertWaitsFor(step, () -> BudgetPlace.serve("returns", this::transaction));
+        assertWaitsFor(step, () -> BudgetPermit.serve("returns", this::transaction));
     }
 
     private boolean transaction() {
         try {
-            return BudgetPlace.inTransaction(budget, () -> true);
+            return BudgetPermit.inTransaction(budget, () -> true);
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static void assertWaitsFor(BudgetPlace permit, Runnable call) {
+    private static void assertWaitsFor(BudgetPermit permit, Runnable call) {
         Thread thread = new Thread(call);
         thread.start();
         Patiently.await("the call waits", TIMEOUT, () -> thread.getState() == Thread.State.TIMED_WAITING);

@@ -32,7 +32,7 @@ final class JtaTransactions {
         return Optional.of(new TransactionExecutionListener() {
             @Override
             public void beforeBegin(TransactionExecution next) {
-                if (!next.isReadOnly() && SharedConnection.isBound() && !hasWarned.getAndSet(true)) {
+                if (!next.isReadOnly() && ThreadBoundConnection.isBound() && !hasWarned.getAndSet(true)) {
                     log.warn(
                             "The JTA transaction '{}' begins inside a step or own writes. It commits on its own, also if"
                                     + " they fail. Write through their connection, or with a JdbcTemplate outside of"

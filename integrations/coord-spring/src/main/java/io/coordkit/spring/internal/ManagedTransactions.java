@@ -193,10 +193,10 @@ public final class ManagedTransactions {
                         Connection lent = isLent ? ofManager : transaction.adopt(ofManager);
 
                         if (onlyShowsConnection) {
-                            duringWork.replace(source, SharedConnection.joinable(lent));
+                            duringWork.replace(source, ThreadBoundConnection.joinable(lent));
                         }
                         if (!source.equals(DataSourceKeys.of(ofPart))) {
-                            duringWork.replace(DataSourceKeys.of(ofPart), new SharedConnection(lent));
+                            duringWork.replace(DataSourceKeys.of(ofPart), new ThreadBoundConnection(lent));
                         }
                         outer.refuseUse(duringWork, transaction);
                         OtherDataSource.watchAll(duringWork, transaction);

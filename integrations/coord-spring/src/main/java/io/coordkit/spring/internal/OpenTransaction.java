@@ -40,7 +40,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
                     "A message, a saga, a signal or the id of an inbox cannot be stored, because the"
                             + " current transaction is read-only. Remove readOnly from the @Transactional that begins it");
         }
-        return isReadOnly != null || holder instanceof SharedConnection
+        return isReadOnly != null || holder instanceof ThreadBoundConnection
                 ? Optional.of(holder.getConnection())
                 : Optional.empty();
     }

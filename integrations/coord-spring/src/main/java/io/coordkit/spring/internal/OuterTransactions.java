@@ -61,7 +61,7 @@ final class OuterTransactions implements AutoCloseable {
             if (manager.isPresent()) {
                 manager.get().run(source, transaction, outer);
             } else {
-                SharedConnection.run(source, transaction, outer);
+                ThreadBoundConnection.run(source, transaction, outer);
             }
         }
     }

@@ -31,7 +31,7 @@ final class SpareAttempt {
         try {
             transaction.onLentConnection(lent -> {
                 try (BoundResources bound = new BoundResources()) {
-                    ConnectionHolder shared = new SharedConnection(lent);
+                    ConnectionHolder shared = new ThreadBoundConnection(lent);
                     bound.replace(manager.source(), shared);
                     bound.replace(DataSourceKeys.of(ofPart), shared);
                     sessionKeys.forEach(key -> bound.beforeUse(key, attempt::giveUp));

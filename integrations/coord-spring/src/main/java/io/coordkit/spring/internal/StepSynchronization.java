@@ -58,7 +58,7 @@ final class StepSynchronization {
                         null);
             }
         }
-        if (status.isRollbackOnly() || SharedConnection.isAnyRollbackOnly()) {
+        if (status.isRollbackOnly() || ThreadBoundConnection.isAnyRollbackOnly()) {
             throw new TxnException(
                     "The code has returned, but its transaction is marked as rollback-only. Probably it has caught"
                             + " an exception of JPA or of a @Transactional method. Let that exception pass",

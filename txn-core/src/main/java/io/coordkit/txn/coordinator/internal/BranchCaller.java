@@ -60,7 +60,7 @@ public final class BranchCaller {
         Duration timeout = context.limit();
         CompletableFuture<BranchReply> answer = new CompletableFuture<>();
         AtomicBoolean called = new AtomicBoolean();
-        Consumer<FairShares.Place> made = permit -> {
+        Consumer<FairShares.Permit> made = permit -> {
             CompletionStage<BranchReply> reply = answer;
             try {
                 if (!answer.isDone() && wanted.getAsBoolean()) {
@@ -77,7 +77,7 @@ public final class BranchCaller {
         FairShares shares =
                 permits.computeIfAbsent(call.participant(), any -> new FairShares(limit, threads.scheduler()));
         // Repeated calls come from the timer's thread, which must not be kept busy.
-        Optional<FairShares.Place> free =
+        Optional<FairShares.Permit> free =
                 attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(kind) : Optional.empty();
         if (free.isPresent()) {
             made.accept(free.get());
@@ -121,7 +121,7 @@ public final class BranchCaller {
      * stage that the endpoint has returned.
      */
     private void releaseAfter(
-            CompletionStage<BranchReply> answer, CompletionStage<BranchReply> made, FairShares.Place permit) {
+            CompletionStage<BranchReply> answer, CompletionStage<BranchReply> made, FairShares.Permit permit) {
         answer.whenComplete((reply, failure) -> {
             try {
                 if (failure instanceof TimeoutException) {

@@ -174,7 +174,7 @@ final class TransactionRun implements OpenRun {
                 writer,
                 began.nanos(),
                 began.terms().timeout(),
-                interrupted ? Duration.ZERO : began.terms().patience());
+                interrupted ? Duration.ZERO : began.terms().phase2Timeout());
         if (interrupted && outcome instanceof Outcome.Aborted) {
             throw new InterruptedException("Transaction '" + context.gid() + "' was interrupted and is aborted");
         }

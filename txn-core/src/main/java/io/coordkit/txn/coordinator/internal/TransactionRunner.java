@@ -142,7 +142,7 @@ final class TransactionRunner {
             DecisionWriter<T> writer,
             long start,
             Duration timeout,
-            Duration patience) {
+            Duration phase2Timeout) {
         String gid = proposal.gid();
         Duration left = timeout.minus(runtime.since(start));
         TxnRecord entry;
@@ -159,7 +159,7 @@ final class TransactionRunner {
                     writer,
                     start,
                     timeout,
-                    patience);
+                    phase2Timeout);
             if (outcome instanceof Outcome.Committed) {
                 return outcome;
             }
@@ -182,7 +182,7 @@ final class TransactionRunner {
             facts.abortCause().ifPresent(cause -> recentAborts.add(gid, cause));
         }
         CompletableFuture<Boolean> end = phases.start(entry, facts.traceparent(), proposal, start);
-        awaitEnd(gid, end, patience);
+        awaitEnd(gid, end, phase2Timeout);
         if (!entry.state().isCommit()) {
             return new Outcome.Aborted<>(gid, entry.reason());
         }
@@ -223,13 +223,13 @@ final class TransactionRunner {
      * Waits until every branch has acknowledged the decision. An interrupt only ends the wait, and the thread stays
      * interrupted.
      */
-    private void awaitEnd(String gid, CompletableFuture<Boolean> end, Duration patience) {
-        if (patience.isZero()) {
+    private void awaitEnd(String gid, CompletableFuture<Boolean> end, Duration phase2Timeout) {
+        if (phase2Timeout.isZero()) {
             return;
         }
-        long until = runtime.nanoTime() + patience.toNanos();
+        long until = runtime.nanoTime() + phase2Timeout.toNanos();
         try {
-            boolean finished = end.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            boolean finished = end.get(phase2Timeout.toNanos(), TimeUnit.NANOSECONDS);
             // Another coordinator carries out the decision, so only the log knows the progress.
             while (!finished && runtime.nanoTime() < until) {
                 Thread.sleep(POLL.toMillis());
@@ -241,7 +241,7 @@ final class TransactionRunner {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException e) {
-            log.info("Transaction {}: decided, but not every branch has acknowledged within {}", gid, patience);
+            log.info("Transaction {}: decided, but not every branch has acknowledged within {}", gid, phase2Timeout);
         } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
             log.warn(
                     "Transaction {}: decided; whether every branch has acknowledged is unknown: {}",

@@ -8,10 +8,10 @@ import java.util.List;
  * The caller's options for one transaction. Immutable.
  *
  * @param timeout how long the transaction may stay undecided
- * @param patience the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
+ * @param phase2Timeout the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
  * @param rounds the operations that all branches are asked to do before the decision, one after the other
  */
-public record TxnTerms(Duration timeout, Duration patience, List<Operation> rounds) {
+public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds) {
     /** A timeout of 10 s, no wait after the decision, and one round of calls. */
     public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));
 
@@ -27,7 +27,7 @@ public record TxnTerms(Duration timeout, Duration patience, List<Operation> roun
      * all have voted yes.
      */
     public TxnTerms threePhase() {
-        return new TxnTerms(timeout, patience, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT));
+        return new TxnTerms(timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT));
     }
 
     /** Whether this is a three-phase commit, in which the branches learn the result of the vote before the decision. */
@@ -41,16 +41,16 @@ public record TxnTerms(Duration timeout, Duration patience, List<Operation> roun
      * @param newTimeout 1 ms to 1 hour
      */
     public TxnTerms withTimeout(Duration newTimeout) {
-        return new TxnTerms(checked("timeout", newTimeout), patience, rounds);
+        return new TxnTerms(checked("timeout", newTimeout), phase2Timeout, rounds);
     }
 
     /**
      * The same options with another wait after the decision.
      *
-     * @param newPatience 1 ms to 1 hour
+     * @param newPhase2Timeout 1 ms to 1 hour
      */
-    public TxnTerms withPatience(Duration newPatience) {
-        return new TxnTerms(timeout, checked("patience", newPatience), rounds);
+    public TxnTerms withPhase2Timeout(Duration newPhase2Timeout) {
+        return new TxnTerms(timeout, checked("patience", newPhase2Timeout), rounds);
     }
 
     private static Duration checked(String field, Duration value) {

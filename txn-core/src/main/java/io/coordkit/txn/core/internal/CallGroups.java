@@ -16,13 +16,13 @@ import java.util.function.Consumer;
  * waits for company, and it begins at once if no group runs.
  *
  * <p>A group that waits for a locked row must not stop the others. So the next group begins at the latest when the one
- * before has run for {@link #PATIENCE}. Thread-safe.
+ * before has run for {@link #MAX_WAIT}. Thread-safe.
  *
  * @param <C> a call
  */
 public final class CallGroups<C> {
     private static final int LARGEST = 32;
-    private static final Duration PATIENCE = Duration.ofMillis(20);
+    private static final Duration MAX_WAIT = Duration.ofMillis(20);
 
     /** Further calls run alone, and so count towards the limit of their own queue. */
     private static final int MAX_WAITING = 1_000;
@@ -101,7 +101,7 @@ public final class CallGroups<C> {
             return;
         }
         try {
-            Uninterruptibly.get(earlier.ended(), PATIENCE.minusNanos(System.nanoTime() - earlier.began()));
+            Uninterruptibly.get(earlier.ended(), MAX_WAIT.minusNanos(System.nanoTime() - earlier.began()));
         } catch (ExecutionException | TimeoutException e) {
             // Both groups run at the same time.
         }

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Runs the confirms of one participant in {@link CallGroups}. A group takes one thread and one place in the budget, like
+ * Runs the confirms of one participant in {@link CallGroups}. A group takes one thread and one permit of the budget, like
  * a single confirm. Thread-safe.
  */
 final class ConfirmGroups {
@@ -21,8 +21,8 @@ final class ConfirmGroups {
         /** Runs the call alone on this thread. */
         void runInBudget();
 
-        /** Runs a group with this call's place in the budget. Returns false if the group does, or after a close. */
-        boolean lendsPlaceTo(BooleanSupplier group);
+        /** Runs a group with this call's permit of the budget. Returns false if the group does, or after a close. */
+        boolean lendsPermitTo(BooleanSupplier group);
 
         /** Answers the call, because its group has committed. */
         void acknowledge();
@@ -56,7 +56,7 @@ final class ConfirmGroups {
         boolean areConfirmed = false;
         try {
             List<BranchCall> calls = group.stream().map(Member::branchCall).toList();
-            areConfirmed = first.lendsPlaceTo(() -> confirms.confirmAll(calls));
+            areConfirmed = first.lendsPermitTo(() -> confirms.confirmAll(calls));
             if (areConfirmed) {
                 SharedPool.answered();
             }

@@ -5,7 +5,7 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.runner.LentConnection;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
@@ -102,7 +102,7 @@ public final class ParticipantEntry {
         try {
             return logic.run();
         } catch (RuntimeException | SQLException e) {
-            Optional<String> forbidden = LentConnection.forbidden(e);
+            Optional<String> forbidden = RestrictedConnection.forbidden(e);
             if (e instanceof RefusedException || forbidden.isEmpty()) {
                 throw e;
             }

@@ -5,7 +5,7 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.FairShares;
 import io.coordkit.internal.admission.ShareLimit;
 import io.coordkit.internal.admission.SharedPool;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.BudgetShare;
 import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.txn.ParticipantBusyException;
@@ -45,7 +45,7 @@ public final class ParticipantWorkers {
 
     private final Map<Object, BudgetShare> shares = new ConcurrentHashMap<>();
 
-    /** By the depth of the calls. Nested calls cannot use threads that wait for the places of their callers. */
+    /** By the depth of the calls. Nested calls cannot use threads that wait for the permits of their callers. */
     private final Map<Integer, SharedPool> threads = new HashMap<>();
 
     private boolean isClosed;
@@ -53,7 +53,7 @@ public final class ParticipantWorkers {
 
     /**
      * @param opener runs at the first call, because the size of a connection pool is unknown before the start
-     * @param budget gives each call its place
+     * @param budget gives each call its permit
      * @param callsLockTheirRow whether a cancel would only wait for the running try of its branch
      */
     public ParticipantWorkers(
@@ -103,7 +103,7 @@ public final class ParticipantWorkers {
         return job.answer.copy();
     }
 
-    /** A nested call stays alone, because the calls of its group might wait for the place of its caller. */
+    /** A nested call stays alone, because the calls of its group might wait for the permit of its caller. */
     private boolean joinsGroup(Job job) {
         ConfirmGroups groups = confirmGroups;
         return groups != null && job.depth == 0 && job.call.isFirstConfirm() && groups.offer(job);
@@ -185,15 +185,15 @@ public final class ParticipantWorkers {
             if (hasBegun.get()) {
                 return;
             }
-            try (BudgetPlace place = awaitPlace().orElse(null)) {
-                end(() -> place == null ? refuse(pass.isExpired()) : context.call(() -> place.run(this::run)));
+            try (BudgetPermit permit = awaitPermit().orElse(null)) {
+                end(() -> permit == null ? refuse(pass.isExpired()) : context.call(() -> permit.run(this::run)));
             }
         }
 
         @Override
-        public boolean lendsPlaceTo(BooleanSupplier group) {
-            try (BudgetPlace place = awaitPlace().orElse(null)) {
-                return place != null && !pass.isExpired() && place.run(() -> pass.runPart(group::getAsBoolean));
+        public boolean lendsPermitTo(BooleanSupplier group) {
+            try (BudgetPermit permit = awaitPermit().orElse(null)) {
+                return permit != null && !pass.isExpired() && permit.run(() -> pass.runPart(group::getAsBoolean));
             }
         }
 
@@ -202,7 +202,7 @@ public final class ParticipantWorkers {
             end(() -> TryReply.of(new BranchReply.Done()));
         }
 
-        private Optional<BudgetPlace> awaitPlace() {
+        private Optional<BudgetPermit> awaitPermit() {
             BudgetShare share = shares.computeIfAbsent(List.of(call.kind(), depth), any -> BudgetShare.forSteps());
             return budget.get().take(share, depth, this::mayWait);
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place for one connection that Coordkit keeps out of the application's pool. It is used while callers hold all
+ * Holds one connection that Coordkit keeps out of the application's pool. It is used while callers hold all
  * other connections, and wait for Coordkit. Those who need it take turns. Thread-safe.
  */
 public final class SpareConnection {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The interfaces of PostgreSQL's driver on a borrowed connection, mainly for {@code COPY}. Only listed methods are
  * allowed, because others run SQL or return objects that could not be taken back. The driver's types are found by
- * their names, because Coordkit is not compiled against the driver. {@link LentConnection} wraps all objects, and passes
+ * their names, because Coordkit is not compiled against the driver. {@link RestrictedConnection} wraps all objects, and passes
  * the driver's own methods to this class. As thread-safe as the connection.
  */
 final class LentPgDriver {

@@ -24,7 +24,7 @@ public final class LocalTransaction {
 
     private final Statements sql;
     private final CommitBlocker blocker;
-    private final LentConnection shared;
+    private final RestrictedConnection shared;
     private final TransactionEnd end = new TransactionEnd();
     private final List<Mark> marks = new ArrayList<>(1);
     private final List<CommitBlocker.Check> last = new ArrayList<>(1);
@@ -59,7 +59,7 @@ public final class LocalTransaction {
                 mark.set(sql, inDoubt);
             }
         });
-        this.shared = new LentConnection(sql.connection(), blocker, this, true);
+        this.shared = new RestrictedConnection(sql.connection(), blocker, this, true);
     }
 
     /** Returns the transaction that has lent this connection, also through further wrappers. */
@@ -179,7 +179,7 @@ public final class LocalTransaction {
 
     /** Runs code on a connection of which nothing works after its return. Then checks as {@link #requireWhole}. */
     public <T> T lend(Code<T> code) throws SQLException {
-        LentConnection lent = new LentConnection(sql.connection(), blocker, this, false);
+        RestrictedConnection lent = new RestrictedConnection(sql.connection(), blocker, this, false);
         T result;
         try {
             result = code.run(lent.connection());

@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.WorkGate;
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
@@ -171,7 +171,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public void work() throws SQLException {
-        BudgetPlace.connected();
+        BudgetPermit.connected();
         runner.routing.watch(local());
         result = work.run(local());
         local().requireWhole();

@@ -37,7 +37,7 @@ final class OtherConnection {
                     if (method.getName().equals("equals")) {
                         return proxy == arguments[0];
                     }
-                    check(LentConnection.sql(method, arguments));
+                    check(RestrictedConnection.sql(method, arguments));
                     try {
                         Object result = method.invoke(target, arguments);
                         return method.getReturnType() == Statement.class ? watched(Statement.class, result) : result;

@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.budget.BudgetPlace;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.logging.Throttle;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * rollback-only, or has outlasted a close. A failure after the commit is only logged. The numbered rules are in
  * {@code docs/contributors/user-code.md}.
  *
- * <p><b>How.</b> Coordkit borrows the connection, and the framework runs its transaction on a {@link LentConnection}. So
+ * <p><b>How.</b> Coordkit borrows the connection, and the framework runs its transaction on a {@link RestrictedConnection}. So
  * every statement and every failure passes Coordkit, and the checks take no round trip and lock no row. Where the
  * framework must use a connection of its own, a {@link LocalTransaction.Mark} shows what has happened unseen.
  *
@@ -80,10 +80,10 @@ public final class UserCodeRunner {
      * @param name names the transaction in messages
      */
     public <T extends @Nullable Object> T run(String name, Work<T> work) throws SQLException {
-        return BudgetPlace.<T>inTransaction(executor.budget(), new NewTransaction<>(this, name, work, null)::run);
+        return BudgetPermit.<T>inTransaction(executor.budget(), new NewTransaction<>(this, name, work, null)::run);
     }
 
-    /** As {@link #run(String, Work)}, inside {@link #asCaller}. Such work takes no place in the budget. */
+    /** As {@link #run(String, Work)}, inside {@link #asCaller}. Such work takes no permit of the budget. */
     public <T extends @Nullable Object> T run(String name, Work<T> work, CallerConnections caller) throws SQLException {
         return new NewTransaction<>(this, name, work, caller).run();
     }

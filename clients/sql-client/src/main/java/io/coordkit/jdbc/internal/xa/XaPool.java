@@ -31,7 +31,7 @@ public final class XaPool<C extends XaPool.Member> {
     private final Duration maxWait;
 
     /** Each borrower has a permit, until it gives its connection back or discards it. */
-    private final Semaphore places;
+    private final Semaphore permits;
 
     /** The connection that was used last comes first. */
     private final Deque<Idle<C>> idle = new ConcurrentLinkedDeque<>();
@@ -60,7 +60,7 @@ public final class XaPool<C extends XaPool.Member> {
         this.setUp = setUp;
         this.maxConnections = maxConnections;
         this.maxWait = maxWait;
-        this.places = new Semaphore(maxConnections);
+        this.permits = new Semaphore(maxConnections);
     }
 
     /**
@@ -70,8 +70,8 @@ public final class XaPool<C extends XaPool.Member> {
      * @throws TxnException if no connection becomes free in time, or none can be opened
      */
     public C borrow(Supplier<Duration> timeLeft) {
-        if (!places.tryAcquire()) {
-            awaitPlace(timeLeft.get());
+        if (!permits.tryAcquire()) {
+            awaitPermit(timeLeft.get());
         }
         boolean isLent = false;
         try {
@@ -84,15 +84,15 @@ public final class XaPool<C extends XaPool.Member> {
             throw new TxnException(Kind.UNREACHABLE, noConnection() + " could be opened: " + e.getMessage(), e);
         } finally {
             if (!isLent) {
-                places.release();
+                permits.release();
             }
         }
     }
 
-    private void awaitPlace(Duration timeLeft) {
+    private void awaitPermit(Duration timeLeft) {
         Duration wait = timeLeft.compareTo(maxWait) < 0 ? timeLeft : maxWait;
         try {
-            if (!places.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new TxnException(
                         Kind.UNREACHABLE,
                         noConnection() + " became free within " + wait + ": all " + maxConnections
@@ -138,7 +138,7 @@ public final class XaPool<C extends XaPool.Member> {
 
     public void giveBack(C connection) {
         idle.addFirst(new Idle<>(connection, System.nanoTime()));
-        places.release();
+        permits.release();
         if (isClosed) {
             closeIdle();
         }
@@ -148,13 +148,13 @@ public final class XaPool<C extends XaPool.Member> {
     public void discard(C connection) {
         lastLoss = System.nanoTime();
         connection.session().close();
-        places.release();
+        permits.release();
     }
 
     /** Closes idle connections at once. Connections that are in use are closed when they are given back. */
     public void close() {
         isClosed = true;
-        places.release(); // a waiting borrower fails, and leaves this permit to the next one
+        permits.release(); // a waiting borrower fails, and leaves this permit to the next one
         closeIdle();
     }
 

@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
-import io.coordkit.jdbc.internal.runner.LentConnection;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,7 +30,7 @@ public final class XaBranch {
     private final boolean readOnly;
     private final SessionWatch watch;
     private final CommitBlocker blocker;
-    private final LentConnection lent;
+    private final RestrictedConnection lent;
 
     /** Whether {@link #finishBody} has succeeded; guarded by the lock. */
     private boolean bodyFinished;
@@ -66,7 +66,7 @@ public final class XaBranch {
         this.readOnly = readOnly;
         this.watch = new SessionWatch(connection.forBody(), server);
         this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
-        this.lent = new LentConnection(watch.connection(), blocker);
+        this.lent = new RestrictedConnection(watch.connection(), blocker);
     }
 
     /**

@@ -38,13 +38,13 @@ import org.slf4j.LoggerFactory;
  * on other threads. So code that is still running cannot write into the next transaction on the connection. As
  * thread-safe as the original connection.
  */
-public final class LentConnection {
+public final class RestrictedConnection {
     private static final Set<String> FORBIDDEN = Set.of("commit", "rollback", "setAutoCommit", "abort");
     /** The types of objects that use a connection. Subtypes come before their supertypes. */
     private static final List<Class<?>> WRAPPED = List.of(
             CallableStatement.class, PreparedStatement.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
 
-    private static final Logger log = LoggerFactory.getLogger(LentConnection.class);
+    private static final Logger log = LoggerFactory.getLogger(RestrictedConnection.class);
 
     /** Null for a connection that belongs to no runner. */
     private final @Nullable LocalTransaction owner;
@@ -65,11 +65,12 @@ public final class LentConnection {
     private final Set<Statement> open = ConcurrentHashMap.newKeySet();
 
     /** Lends a connection with an open transaction to code. */
-    public LentConnection(Connection session, CommitBlocker keeper) {
+    public RestrictedConnection(Connection session, CommitBlocker keeper) {
         this(session, keeper, null, false);
     }
 
-    LentConnection(Connection session, CommitBlocker keeper, @Nullable LocalTransaction owner, boolean showsDriver) {
+    RestrictedConnection(
+            Connection session, CommitBlocker keeper, @Nullable LocalTransaction owner, boolean showsDriver) {
         this.keeper = keeper;
         this.owner = owner;
         this.showsDriver = showsDriver;
@@ -180,7 +181,7 @@ public final class LentConnection {
     }
 
     private static Object proxy(Class<?> type, Lent lent) {
-        Class<?> loaded = DriverCalls.isJdbc(type) ? LentConnection.class : type;
+        Class<?> loaded = DriverCalls.isJdbc(type) ? RestrictedConnection.class : type;
         return Proxy.newProxyInstance(loaded.getClassLoader(), new Class<?>[] {type}, lent);
     }
 

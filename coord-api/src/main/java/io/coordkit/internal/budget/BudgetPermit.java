@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The right of one call to use a connection. One thread uses it, and the lock of its budget guards the fields. */
-public final class BudgetPlace implements AutoCloseable {
+public final class BudgetPermit implements AutoCloseable {
     private static final Duration TIME_TO_BORROW = Duration.ofMillis(100);
-    private static final ThreadLocal<@Nullable BudgetPlace> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable BudgetPermit> CURRENT = new ThreadLocal<>();
 
     final BudgetShare share;
     final int depth;
@@ -30,21 +30,21 @@ public final class BudgetPlace implements AutoCloseable {
     /** The destination of a delivery from another service, whose pool is unknown until it begins a transaction. */
     private @Nullable String served;
 
-    BudgetPlace(ConnectionBudget budget, BudgetShare share, int depth) {
+    BudgetPermit(ConnectionBudget budget, BudgetShare share, int depth) {
         this.budget = budget;
         this.share = share;
         this.depth = depth;
         this.isHolding = !share.isOpaque;
     }
 
-    /** Runs a delivery from another service. It takes a place only {@link #inTransaction}. */
+    /** Runs a delivery from another service. It takes a permit only {@link #inTransaction}. */
     public static <T> T serve(String destination, Supplier<T> delivery) {
-        BudgetPlace none = new BudgetPlace(ConnectionBudget.NONE, BudgetShare.forDeliveries(), 0);
+        BudgetPermit none = new BudgetPermit(ConnectionBudget.NONE, BudgetShare.forDeliveries(), 0);
         none.served = destination;
         return none.run(delivery);
     }
 
-    /** Runs the call on this thread, and then frees the place. Calls that it makes are {@link Nesting nested}. */
+    /** Runs the call on this thread, and then frees the permit. Calls that it makes are {@link Nesting nested}. */
     public <T> T run(Supplier<T> call) {
         Nesting inner = new Nesting(depth + 1);
         try {
@@ -56,7 +56,7 @@ public final class BudgetPlace implements AutoCloseable {
     }
 
     private <T extends @Nullable Object, E extends Exception> T asCurrent(WorkGate.Work<T, E> work) throws E {
-        BudgetPlace before = CURRENT.get();
+        BudgetPermit before = CURRENT.get();
         CURRENT.set(this);
         try {
             return work.run();
@@ -66,20 +66,20 @@ public final class BudgetPlace implements AutoCloseable {
     }
 
     /**
-     * Runs a transaction on the budget's pool. A delivery that has counted as an outside call first waits for a place.
+     * Runs a transaction on the budget's pool. A delivery that has counted as an outside call first waits for a permit.
      * The application's own threads never wait.
      */
     public static <T extends @Nullable Object> T inTransaction(
             ConnectionBudget budget, WorkGate.Work<T, SQLException> transaction) throws SQLException {
-        BudgetPlace place = CURRENT.get();
-        if (place != null && place.served != null) {
-            try (BudgetPlace own = new BudgetPlace(budget, budget.shareOfServed(place.served), 0)) {
+        BudgetPermit permit = CURRENT.get();
+        if (permit != null && permit.served != null) {
+            try (BudgetPermit own = new BudgetPermit(budget, budget.shareOfServed(permit.served), 0)) {
                 return own.<T, SQLException>asCurrent(() -> own.<T>holding(transaction));
             }
         }
-        return place == null || place.budget != budget || place.isHolding
+        return permit == null || permit.budget != budget || permit.isHolding
                 ? transaction.run()
-                : place.holding(transaction);
+                : permit.holding(transaction);
     }
 
     private <T extends @Nullable Object> T holding(WorkGate.Work<T, SQLException> transaction) throws SQLException {
@@ -97,16 +97,16 @@ public final class BudgetPlace implements AutoCloseable {
 
     /** Notes that this thread's transaction has got its connection. */
     public static void connected() {
-        BudgetPlace place = CURRENT.get();
-        if (place != null && place.isHolding) {
-            place.isConnected = true;
+        BudgetPermit permit = CURRENT.get();
+        if (permit != null && permit.isHolding) {
+            permit.isConnected = true;
         }
     }
 
     /** Whether this thread's call runs although the budget is full. */
     public static boolean isCurrentBeyondLimit() {
-        BudgetPlace place = CURRENT.get();
-        return place != null && place.isBeyondLimit;
+        BudgetPermit permit = CURRENT.get();
+        return permit != null && permit.isBeyondLimit;
     }
 
     /** Whether the call may be about to borrow a connection that the pool does not count yet. */
@@ -118,7 +118,7 @@ public final class BudgetPlace implements AutoCloseable {
         return now - since >= FairShares.STALL.toNanos();
     }
 
-    /** Frees the place. Idempotent. */
+    /** Frees the permit. Idempotent. */
     @Override
     public void close() {
         budget.leave(this);

@@ -12,14 +12,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * jOOQ simply use it. A manager that is no bean fails: JPA refuses to begin, and this connection refuses to commit.
  * Not thread-safe.
  */
-final class SharedConnection extends ConnectionHolder {
-    SharedConnection(Connection lent) {
+final class ThreadBoundConnection extends ConnectionHolder {
+    ThreadBoundConnection(Connection lent) {
         super(lent);
     }
 
     /** Returns a holder whose transaction a manager of JDBC joins, although one of JPA has begun it. */
-    static SharedConnection joinable(Connection lent) {
-        SharedConnection shared = new SharedConnection(lent);
+    static ThreadBoundConnection joinable(Connection lent) {
+        ThreadBoundConnection shared = new ThreadBoundConnection(lent);
         shared.setTransactionActive(true);
         return shared;
     }
@@ -27,13 +27,13 @@ final class SharedConnection extends ConnectionHolder {
     /** Whether this thread runs such a transaction. */
     static boolean isBound() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(SharedConnection.class::isInstance);
+                .anyMatch(ThreadBoundConnection.class::isInstance);
     }
 
     /** Whether a manager that has joined wants a rollback. */
     static boolean isAnyRollbackOnly() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(each -> each instanceof SharedConnection shared && shared.isRollbackOnly());
+                .anyMatch(each -> each instanceof ThreadBoundConnection shared && shared.isRollbackOnly());
     }
 
     /** Runs a transaction on a data source that has no manager. */
@@ -51,7 +51,7 @@ final class SharedConnection extends ConnectionHolder {
             throws SQLException {
         transaction.onLentConnection(lent -> {
             try (BoundResources bound = new BoundResources()) {
-                bound.replace(DataSourceKeys.of(source), new SharedConnection(lent));
+                bound.replace(DataSourceKeys.of(source), new ThreadBoundConnection(lent));
                 outer.refuseUse(bound, transaction);
                 if (transaction.isByUrl()) {
                     ApplicationManagers.ofAllApplications()
