@@ -301,7 +301,7 @@
             <!-- These tests do not depend on the version of Spring Boot. -->
             <testExclude>io/coordkit/servers/**</testExclude>
             <testExclude>io/coordkit/runner/ForeignTransactionsTest.java</testExclude>
-            <testExclude>io/coordkit/runner/JtaTest.java</testExclude>
+            <testExclude>io/coordkit/runner/JtaCommitsTest.java</testExclude>
             <testExclude>io/coordkit/runner/LateRoutingTest.java</testExclude>
             <testExclude>io/coordkit/tenants/KitHookTest.java</testExclude>
           </testExcludes>

@@ -60,8 +60,8 @@ final class JtaApplication implements AutoCloseable {
         return com.arjuna.ats.jta.TransactionManager.transactionManager();
     }
 
-    static AgroalDataSource pool(String url, boolean isXa) {
-        var settings = new AgroalDataSourceConfigurationSupplier().metricsEnabled();
+    private static AgroalDataSource pool(String url, boolean isXa) {
+        var settings = new AgroalDataSourceConfigurationSupplier();
         var connections = settings.connectionPoolConfiguration()
                 .maxSize(20)
                 .acquisitionTimeout(Shop.PATIENCE)

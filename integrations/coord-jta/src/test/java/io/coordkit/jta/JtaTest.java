@@ -1,33 +1,34 @@
-package io.coordkit.runner;
+package io.coordkit.jta;
 
-import static io.coordkit.runner.JtaApplication.MANAGER;
-import static io.coordkit.runner.JtaApplication.REGISTRY;
-import static io.coordkit.runner.JtaApplication.inTransaction;
+import static io.coordkit.jta.Narayana.MANAGER;
+import static io.coordkit.jta.Narayana.REGISTRY;
+import static io.coordkit.jta.Narayana.TIMEOUT;
+import static io.coordkit.jta.Narayana.inTransaction;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
-import io.coordkit.jta.Jta;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
+import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.transaction.Status;
-import jakarta.transaction.Synchronization;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -36,23 +37,19 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.JdbcTemplate;
 
-/** What JTA adds to the {@link Rules}: the caller's transaction, the manager's timeout, and wrong setups. */
+/** JTA without Spring: the caller's transaction, commits that fail, the manager's timeout, and wrong setups. */
 @CoordkitServers
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JtaTest {
@@ -62,12 +59,12 @@ class JtaTest {
             TccSteps.of((step, id) -> null, (step, id, none) -> {}, (step, id, none) -> {});
 
     private String url;
-    private Shop shop;
+    private JtaShop shop;
 
     @BeforeAll
     void open() {
-        url = Server.POSTGRESQL.create();
-        shop = new Shop(Stack.JTA, Server.POSTGRESQL, url, "", Map.of());
+        url = JtaShop.createDatabase(Servers.shared().postgreSql());
+        shop = new JtaShop(url);
     }
 
     @AfterAll
@@ -78,22 +75,21 @@ class JtaTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void sendOnceAndStart_joinTheCallersTransaction(boolean commits) {
-        Cell once = new Cell(shop, Place.ONCE);
-        shop.scripts.put("saga" + commits, connection -> {});
+        String id = shop.account();
 
         inTransaction(() -> {
-            shop.kit.outbox().send(once.id(), "key", EMPTY);
-            assertThat(once.call(connection -> {})).isNull();
-            shop.kit.sagas().startInTransaction(shop.saga, once.id(), "saga" + commits);
-            assertThat(shop.kit.sagas().find(once.id())).isEmpty();
+            shop.kit.outbox().send(id, "key", EMPTY);
+            shop.once(id, connection -> {});
+            shop.kit.sagas().startInTransaction(JtaShop.CHECKOUT, id, id);
+            assertThat(shop.kit.sagas().find(id)).isEmpty();
             if (!commits) {
                 MANAGER.setRollbackOnly();
             }
         });
 
-        once.assertEffects(commits ? 1 : 0);
-        assertThat(Place.IN_TRANSACTION.hasRow(shop, once.id())).isEqualTo(commits);
-        assertThat(shop.kit.sagas().find(once.id()).isPresent()).isEqualTo(commits);
+        assertOnce(id, commits ? 1 : 0);
+        assertThat(hasMessage(id)).isEqualTo(commits);
+        assertThat(shop.kit.sagas().find(id).isPresent()).isEqualTo(commits);
     }
 
     @Test
@@ -104,19 +100,19 @@ class JtaTest {
             update(shop.source, id);
             try (Coordkit kit = Coordkit.on(shop.source).open()) {
                 kit.outbox().inTransaction(connection -> kit.outbox().send(id, null, EMPTY));
-                kit.locks().mutex(id).acquire(Shop.PATIENCE).close();
+                kit.locks().mutex(id).acquire(TIMEOUT).close();
             }
-            assertThat(shop.entities().find(Account.class, id).effects).isOne();
+            assertThat(shop.entity(id).effects).isOne();
             MANAGER.setRollbackOnly();
         });
 
-        assertThat(Place.IN_TRANSACTION.hasRow(shop, id)).isTrue();
-        assertThat(effects(id)).isZero();
+        assertThat(hasMessage(id)).isTrue();
+        assertThat(shop.effects(id)).isZero();
     }
 
     @Test
     void onlyOwnStatements_keepASpareConnection() throws SQLException {
-        try (AgroalDataSource pool = JtaApplication.pool(url, false);
+        try (AgroalDataSource pool = Narayana.pool(url, false);
                 Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER)).open()) {
             Sagas sagas = kit.sagas();
             List<Connection> held = new ArrayList<>();
@@ -142,8 +138,8 @@ class JtaTest {
         try (Coordkit first = Coordkit.on(shop.source).open()) {
             earlier = first.ids(tag).next();
         }
-        shop.outside.execute("CREATE SCHEMA " + tag);
-        try (AgroalDataSource pool = JtaApplication.pool(url, false);
+        shop.execute("CREATE SCHEMA " + tag);
+        try (AgroalDataSource pool = Narayana.pool(url, false);
                 Coordkit kit = Coordkit.on(hasManager ? Jta.dataSource(pool, MANAGER) : pool)
                         .open()) {
             List<Connection> held = new ArrayList<>();
@@ -156,12 +152,11 @@ class JtaTest {
             }
 
             assertThat(kit.ids(tag).next()).isGreaterThan(earlier);
-            kit.locks().mutex(tag).acquire(Shop.PATIENCE).close();
+            kit.locks().mutex(tag).acquire(TIMEOUT).close();
             assertThat(kit.sagas().find(tag)).isEmpty();
             assertThat(kit.inbox(tag).once("1", connection -> {})).isTrue();
         }
-        assertThat(shop.outside.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = ?", tag))
-                .isEmpty();
+        assertThat(shop.count("pg_tables WHERE schemaname = ?", tag)).isZero();
     }
 
     @Test
@@ -170,8 +165,10 @@ class JtaTest {
         String locked = shop.account();
         Set<Thread> writers = ConcurrentHashMap.newKeySet();
         Duration limit = Duration.ofSeconds(2);
-        try (AgroalDataSource pool = JtaApplication.pool(url, false);
-                Connection forgotten = shop.lock(locked)) {
+        try (AgroalDataSource pool = Narayana.pool(url, false);
+                Connection forgotten = DriverManager.getConnection(url)) {
+            forgotten.setAutoCommit(false);
+            update(forgotten, locked);
             try (Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER))
                     .participant(IDLE, NO_STEPS)
                     .set("coordkit.tcc.log-timeout", "2s")
@@ -193,45 +190,45 @@ class JtaTest {
                 forgotten.rollback();
             }
             Patiently.await(
-                    "all connections are back",
-                    Shop.PATIENCE,
-                    () -> pool.getMetrics().activeCount() == 0);
+                    "all connections are back", TIMEOUT, () -> pool.getMetrics().activeCount() == 0);
         }
 
         assertThat(writers).containsExactly(Thread.currentThread());
-        assertThat(effects(mine)).isEqualTo(2);
-        new Cell(shop, Place.OWN_WRITES, locked).assertEffects(0);
+        assertThat(shop.effects(mine)).isEqualTo(2);
+        assertThat(shop.effects(locked)).isZero();
+        assertThat(shop.count("coordkit_txn_log WHERE state IN (1, 3) AND gid = ?", locked))
+                .isZero();
     }
 
     @Test
     void connectionOfAnotherPool_onTheSameDatabase_isAccepted() {
-        try (AgroalDataSource other = JtaApplication.pool(url + "&ApplicationName=other", false)) {
+        try (AgroalDataSource other = Narayana.pool(url + "&ApplicationName=other", false)) {
             inTransaction(() -> {
                 try (Connection connection = other.getConnection()) {
                     shop.kit.outbox().send(connection, "other-pool", null, EMPTY);
                 }
             });
         }
-        assertThat(Place.IN_TRANSACTION.hasRow(shop, "other-pool")).isTrue();
+        assertThat(hasMessage("other-pool")).isTrue();
     }
 
     @Test
     void caughtFailureOfOnce_preventsTheCallersCommit() {
-        Cell once = new Cell(shop, Place.ONCE);
+        String id = shop.account();
 
-        inTransaction(() -> assertThat(once.call(connection -> {
+        inTransaction(() -> assertThatThrownBy(() -> shop.once(id, connection -> {
                     throw new SQLException("no paper");
                 }))
                 .hasMessageContaining("no paper"));
 
-        once.assertEffects(0);
+        assertOnce(id, 0);
     }
 
     @Test
     void managersTimeout_commitsNothing_andRestoresTheConnection() throws Exception {
         String id = shop.account();
         List<Connection> ofDriver = new ArrayList<>();
-        try (AgroalDataSource pool = JtaApplication.pool(url, false)) {
+        try (AgroalDataSource pool = Narayana.pool(url, false)) {
             try (Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER)).open()) {
                 MANAGER.setTransactionTimeout(2);
                 assertThatThrownBy(() -> kit.inbox(id).once("1", lent -> {
@@ -239,7 +236,7 @@ class JtaTest {
                             update(pool, id);
                             Patiently.await(
                                     "the timeout",
-                                    Shop.PATIENCE,
+                                    TIMEOUT,
                                     () -> REGISTRY.getTransactionStatus() == Status.STATUS_ROLLEDBACK);
                             assertThatThrownBy(() -> kit.inbox(id).once("2", same -> {}))
                                     .hasMessageContaining("has ended");
@@ -249,58 +246,42 @@ class JtaTest {
                 MANAGER.setTransactionTimeout(0);
             }
             Patiently.await(
-                    "all connections are back",
-                    Shop.PATIENCE,
-                    () -> pool.getMetrics().activeCount() == 0);
+                    "all connections are back", TIMEOUT, () -> pool.getMetrics().activeCount() == 0);
             assertThat(ofDriver.get(0).getNetworkTimeout()).isZero();
         }
         assertThat(MANAGER.getTransaction()).isNull();
-        new Cell(shop, Place.ONCE, id).assertEffects(0);
+        assertOnce(id, 0);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void failedCommit_isReported(Place place) {
-        shop.outside.execute("CREATE TABLE IF NOT EXISTS seat (n INT UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+    @Test
+    void failedCommit_isReported() {
+        shop.execute("CREATE TABLE seat (n INT UNIQUE DEFERRABLE INITIALLY DEFERRED)");
 
-        new Cell(shop, place)
-                .assertFails("seat_n_key", connection -> shop.execute(connection, "INSERT INTO seat VALUES (1), (1)"));
+        assertOnceFails("seat_n_key", connection -> execute(shop.source, "INSERT INTO seat VALUES (1), (1)"));
     }
 
     /** PostgreSQL would answer the commit with a silent rollback. */
-    @ParameterizedTest
-    @EnumSource
-    void errorThatTheLastListenerCatches_isNoSuccess(Place place) {
-        new Cell(shop, place)
-                .assertFails(
-                        "transaction is aborted",
-                        connection -> REGISTRY.registerInterposedSynchronization(new Synchronization() {
-                            @Override
-                            public void beforeCompletion() {
-                                assertThatThrownBy(() -> new JdbcTemplate(shop.source).execute("SELECT 1 / 0"));
-                            }
-
-                            @Override
-                            public void afterCompletion(int status) {}
-                        }));
+    @Test
+    void errorThatTheLastListenerCatches_isNoSuccess() {
+        assertOnceFails(
+                "transaction is aborted",
+                connection -> REGISTRY.registerInterposedSynchronization(JtaListener.beforeCommit(this::catchAnError)));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void conflictOfEntities_atTheCommit_isRepeated(Place place) {
+    @Test
+    void conflictOfEntities_atTheCommit_isRepeated() throws SQLException {
+        String id = shop.account();
         AtomicInteger runs = new AtomicInteger();
 
-        new Cell(shop, place)
-                .assertCommits(
-                        1,
-                        connection -> JtaApplication.listen(
-                                () -> {
-                                    if (runs.incrementAndGet() == 1) {
-                                        throw new OptimisticLockException();
-                                    }
-                                },
-                                () -> {}));
+        shop.once(
+                id,
+                connection -> Narayana.beforeCommit(() -> {
+                    if (runs.incrementAndGet() == 1) {
+                        throw new OptimisticLockException();
+                    }
+                }));
 
+        assertOnce(id, 1);
         assertThat(runs).hasValue(2);
     }
 
@@ -308,27 +289,23 @@ class JtaTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void once_thatHasWaitedForARolledBackTwin_runs(boolean isXa) throws Exception {
-        String maria = Server.MARIADB.create();
-        try (AgroalDataSource pool = JtaApplication.pool(maria, isXa);
+        String maria = JtaShop.createDatabase(Servers.shared().mariaDb());
+        try (AgroalDataSource pool = Narayana.pool(maria, isXa);
                 Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER)).open();
                 Connection twin = DriverManager.getConnection(maria)) {
             Inbox inbox = kit.inbox("twins");
-            JdbcTemplate sql = new JdbcTemplate(pool);
+            String waits =
+                    "information_schema.processlist WHERE info LIKE 'INSERT%' AND db = DATABASE() AND time_ms > 400";
             twin.setAutoCommit(false);
             inbox.once(twin, "1", connection -> {});
-            var second =
-                    Cell.async(() -> inbox.once("1", connection -> sql.update("INSERT INTO account VALUES ('a', 1)")));
-            Patiently.await(
-                    "a long wait",
-                    Shop.PATIENCE,
-                    () -> !sql.queryForList(
-                                    Server.MARIADB.running() + " AND db = DATABASE() AND time_ms > 400", "INSERT%")
-                            .isEmpty());
+            var second = new FutureTask<>(
+                    () -> inbox.once("1", connection -> execute(pool, "INSERT INTO account VALUES ('a', 1)")));
+            new Thread(second).start();
+            Patiently.await("a long wait", TIMEOUT, () -> JtaShop.countIn(maria, waits) > 0);
             twin.rollback();
 
-            assertThat(second).succeedsWithin(Shop.PATIENCE);
-            assertThat(sql.queryForList("SELECT 1 FROM account, coordkit_inbox"))
-                    .hasSize(1);
+            assertThat(second).succeedsWithin(TIMEOUT);
+            assertThat(JtaShop.countIn(maria, "account, coordkit_inbox")).isOne();
         }
     }
 
@@ -351,20 +328,15 @@ class JtaTest {
 
     @Test
     void managerOfAnotherClass_commitsTheRowWithTheEntity() throws SQLException {
-        Cell cell = new Cell(shop, Place.ONCE);
+        String id = shop.account();
         try (Coordkit kit = Coordkit.on(Jta.dataSource(shop.source, disguised(TransactionManager.class, MANAGER)))
                 .open()) {
-            Inbox inbox = kit.inbox(cell.id());
-            assertThatThrownBy(() -> inbox.once(
-                            "1",
-                            connection -> JtaApplication.listen(
-                                    () -> assertThatThrownBy(
-                                            () -> new JdbcTemplate(shop.source).execute("SELECT 1 / 0")),
-                                    () -> {})))
+            Inbox inbox = kit.inbox(id);
+            assertThatThrownBy(() -> inbox.once("1", connection -> Narayana.beforeCommit(this::catchAnError)))
                     .hasStackTraceContaining("transaction is aborted");
-            inbox.once("1", connection -> shop.change(connection, cell.id()));
+            inbox.once("1", connection -> shop.entity(id).effects++);
         }
-        cell.assertEffects(1);
+        assertOnce(id, 1);
     }
 
     private static <T> T disguised(Class<T> type, T target) {
@@ -385,11 +357,10 @@ class JtaTest {
     void withoutTheManager_oneWarningAndAllFailuresNameJta_andOwnWritesWork() {
         String mine = shop.account();
         String written = shop.account();
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        Logger log = (Logger) LoggerFactory.getLogger("io.coordkit.jdbc");
-        logged.start();
-        log.addAppender(logged);
-        try (AgroalDataSource pool = JtaApplication.pool(url, false);
+        PrintStream before = System.err;
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(logged, true, UTF_8));
+        try (AgroalDataSource pool = Narayana.pool(url, false);
                 Coordkit kit = Coordkit.on(pool).participant(IDLE, NO_STEPS).open()) {
             Outbox outbox = kit.outbox();
             inTransaction(() -> {
@@ -400,29 +371,55 @@ class JtaTest {
                 assertThatThrownBy(() -> kit.sagas().find(mine)).hasMessageContaining("Jta.dataSource");
                 kit.tcc()
                         .begin(written)
-                        .run(
-                                tx -> tx.enlist(IDLE, ""),
-                                (connection, branch) ->
-                                        connection.createStatement().execute(Shop.update(written)))
+                        .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> update(connection, written))
                         .orElseThrow();
                 update(pool, mine);
             });
         } finally {
-            log.detachAppender(logged);
+            System.setErr(before);
         }
 
-        assertThat(effects(mine)).isEqualTo(2);
-        assertThat(effects(written)).isOne();
-        assertThat(logged.list)
-                .filteredOn(event -> event.getMessage().contains("takes part in JTA"))
+        assertThat(shop.effects(mine)).isEqualTo(2);
+        assertThat(shop.effects(written)).isOne();
+        assertThat(logged.toString(UTF_8).lines())
+                .filteredOn(line -> line.contains("WARN io.coordkit.jdbc") && line.contains("takes part in JTA"))
                 .hasSize(1);
     }
 
-    private static void update(DataSource pool, String id) {
-        new JdbcTemplate(pool).update(Shop.update(id));
+    private void catchAnError() {
+        assertThatThrownBy(() -> execute(shop.source, "SELECT 1 / 0"));
     }
 
-    private @Nullable Integer effects(String id) {
-        return shop.outside.queryForObject("SELECT effects FROM account WHERE id = ?", Integer.class, id);
+    private void assertOnceFails(String message, Inbox.Action rest) {
+        String id = shop.account();
+        assertThatThrownBy(() -> shop.once(id, rest)).hasStackTraceContaining(message);
+        assertOnce(id, 0);
+    }
+
+    private void assertOnce(String id, int commits) {
+        assertThat(shop.effects(id)).as("effects").isEqualTo(commits);
+        assertThat(shop.count("coordkit_inbox WHERE seen = 1 AND receiver = ?", id))
+                .as("Coordkit's row")
+                .isEqualTo(commits);
+    }
+
+    private boolean hasMessage(String destination) {
+        return shop.count("coordkit_outbox WHERE destination = ?", destination) > 0;
+    }
+
+    private static void update(DataSource pool, String id) throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            update(connection, id);
+        }
+    }
+
+    private static void update(Connection connection, String id) throws SQLException {
+        Statements.on(connection).update("UPDATE account SET effects = effects + 1 WHERE id = ?", id);
+    }
+
+    private static void execute(DataSource pool, String sql) throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            Statements.on(connection).execute(sql);
+        }
     }
 }
