@@ -13,10 +13,13 @@ import io.coordkit.txn.tcc.ConfirmList;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Beans that confirm lists. */
 @SuppressWarnings("UnusedMethod") // Spring finds the steps by their annotations
@@ -60,6 +63,38 @@ class BeanListTest {
 
         assertThat(bean.ended).isCompletedWithValue("request request request");
         assertThat(sales()).isEmpty();
+    }
+
+    @Participant(name = "stock")
+    static class WithCallbacks extends BeanStartTest.Echo<String> {
+        final List<String> called = new CopyOnWriteArrayList<>();
+
+        @OnConfirmList
+        void sellAll(List<String> requests) {
+            requests.forEach(request ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            called.add("commit");
+                            throw new IllegalArgumentException("This address is invalid");
+                        }
+
+                        @Override
+                        public void afterCompletion(int status) {
+                            called.add("end");
+                        }
+                    }));
+        }
+    }
+
+    @Test
+    void failingCallback_leavesThoseOfTheOtherConfirms() {
+        WithCallbacks bean = new WithCallbacks();
+
+        confirmThree(WithCallbacks.class, bean);
+
+        assertThat(bean.called).containsExactly("commit", "commit", "commit", "end", "end", "end");
+        assertThat(bean.ended).as("a single confirm").isNotDone();
     }
 
     private List<String> sales() {
