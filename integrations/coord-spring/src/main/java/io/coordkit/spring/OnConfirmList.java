@@ -13,6 +13,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * each. So both methods must have the same effect. If this one throws an exception, its writes are rolled back, and the
  * {@code OnConfirm} method runs for each reservation.
  *
+ * <p>With JPA, the whole list has one session. In a loop over the single confirm, call {@code flush} and {@code clear}
+ * after each reservation.
+ *
  * <p>Its only parameter is a {@code List} of the requests. If you also need results or ids, take an
  * {@code io.coordkit.txn.tcc.ConfirmList} instead. It returns nothing. See {@code docs/guides/transactions.md}.
  */

@@ -20,7 +20,7 @@ import org.springframework.core.env.Environment;
 /** Creates the {@link Outbox} if it has properties, and delivers to the beans of type {@link Destination}. */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnCoordkit
-class OutboxAutoConfiguration {
+public final class OutboxAutoConfiguration {
     private static final String PREFIX = "coordkit.outbox";
     private static final String OUTBOX = "coordkitOutbox";
     private static final String HOST = "coordkitOutboxHost";

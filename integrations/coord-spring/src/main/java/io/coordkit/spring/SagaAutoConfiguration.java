@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Configuration;
 /** Creates the {@link Sagas} if they have properties, and registers the beans of type {@link Saga}. */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnCoordkit
-class SagaAutoConfiguration {
+public final class SagaAutoConfiguration {
     private static final String PREFIX = "coordkit.sagas";
     private static final String SAGAS = "coordkitSagas";
     private static final String HOST = "coordkitSagaHost";

@@ -1,9 +1,14 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.List;
 import org.jdbi.v3.core.Handle;
+import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +19,22 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the try's result; {@code Void} if there is none
  */
 public final class ConfirmList<Q, R> {
-    private final Handle handle;
+    private final @Nullable Handle handle;
     private final List<Item<Q, R>> items;
 
-    ConfirmList(Handle handle, List<Item<Q, R>> items) {
+    ConfirmList(@Nullable Handle handle, List<Item<Q, R>> items) {
         this.handle = handle;
         this.items = List.copyOf(items);
+    }
+
+    /** Returns a list for a test of code that needs neither {@link #handle} nor {@link #connection}. */
+    public static <Q, R> ConfirmList<Q, R> of(List<Item<Q, R>> items) {
+        return new ConfirmList<>(null, items);
+    }
+
+    /** Returns a list for a test. The test commits or rolls back, and closes the connection. Nothing is refused on it. */
+    public static <Q, R> ConfirmList<Q, R> of(Connection connection, List<Item<Q, R>> items) {
+        return new ConfirmList<>(Jdbi.open(connection), items);
     }
 
     /** The 2 to 32 reservations, in no particular order. The list cannot be changed. */
@@ -34,12 +49,15 @@ public final class ConfirmList<Q, R> {
 
     /** Jdbi's handle on the local transaction. It refuses to commit or roll back. */
     public Handle handle() {
+        if (handle == null) {
+            throw new IllegalStateException("This list has no connection. Pass one to ConfirmList.of");
+        }
         return handle;
     }
 
     /** The connection of the local transaction. It refuses to commit or roll back. */
     public Connection connection() {
-        return handle.getConnection();
+        return handle().getConnection();
     }
 
     /** One reservation, with the values that {@link TccSteps#onConfirm} would get. */
@@ -52,6 +70,19 @@ public final class ConfirmList<Q, R> {
             this.call = call;
             this.request = request;
             this.result = result;
+        }
+
+        /**
+         * Returns an item for a test. Its {@link #call} has this gid, and otherwise fixed values.
+         *
+         * @throws IllegalArgumentException unless the gid has 1 to 64 printable ASCII characters
+         */
+        public static <Q, R> Item<Q, R> of(String gid, Q request, @Nullable R result) {
+            TxnOrigin origin = new TxnOrigin("test", "test/1", 1, Instant.EPOCH);
+            return new Item<>(
+                    new BranchCall(gid, "1", "test", Operation.CONFIRM, 1, origin, Payload.of(new byte[0]), ""),
+                    request,
+                    result);
         }
 
         /** The transaction's global id. */
