@@ -303,6 +303,7 @@
             <testExclude>io/coordkit/runner/ForeignTransactionsTest.java</testExclude>
             <testExclude>io/coordkit/runner/JtaCommitsTest.java</testExclude>
             <testExclude>io/coordkit/runner/LateRoutingTest.java</testExclude>
+            <testExclude>io/coordkit/runner/LockedInWrapperTransactionTest.java</testExclude>
             <testExclude>io/coordkit/tenants/KitHookTest.java</testExclude>
           </testExcludes>
         </configuration>

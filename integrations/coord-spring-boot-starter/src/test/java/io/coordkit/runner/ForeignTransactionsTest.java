@@ -3,20 +3,21 @@ package io.coordkit.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
 import io.coordkit.outbox.Inbox;
+import io.coordkit.outbox.Outbox;
 import io.coordkit.sagas.SmallApplication;
+import io.coordkit.spring.Warnings;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.Tcc;
+import io.coordkit.txn.outbox.SqlOutbox;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -141,7 +142,7 @@ class ForeignTransactionsTest {
     }
 
     @Test
-    void jtaTransactionOfSpring_isSuspendedAndResumed(@TempDir Path folder) throws Exception {
+    void jtaTransactionOfSpring_isSuspendedOrRefused(@TempDir Path folder) throws Exception {
         System.setProperty("com.atomikos.icatch.log_base_dir", folder.toString());
         System.setProperty("com.atomikos.icatch.tm_unique_name", "shop");
         PGXADataSource database = new PGXADataSource();
@@ -153,7 +154,8 @@ class ForeignTransactionsTest {
         pool.setLocalTransactionMode(true);
         UserTransactionManager atomikos = new UserTransactionManager();
         atomikos.init();
-        try (var context = SmallApplication.with(Shop.Listeners.class, "coordkit.tcc.log=app:database")) {
+        try (var context = SmallApplication.with(
+                Shop.Listeners.class, "coordkit.tcc.log=app:database", "coordkit.outbox.database=app:database")) {
             context.registerBean(DataSource.class, () -> pool);
             context.registerBean(JtaTransactionManager.class, () -> new JtaTransactionManager(atomikos, atomikos));
             context.refresh();
@@ -182,19 +184,63 @@ class ForeignTransactionsTest {
             assertThat(changed(jdbc))
                     .containsExactlyInAnyOrder("before commit", "order commit", "after commit", "order rollback");
 
-            ListAppender<ILoggingEvent> logged = new ListAppender<>();
-            Logger log = (Logger) LoggerFactory.getLogger("io.coordkit.spring.internal.JtaTransactions");
-            logged.start();
-            log.addAppender(logged);
-            for (String gid : List.of("nested", "nested-again")) {
-                assertThat(order(context.getBean(Tcc.class), gid, connection -> caller.executeWithoutResult(any -> {})))
-                        .isNull();
-            }
-            log.detachAppender(logged);
-            assertThat(logged.list).singleElement().asString().contains("commits on its own");
+            jdbc.update("DELETE FROM account");
+            refusesJtaInsideWork(
+                    context.getBean(Tcc.class), context.getBean(Outbox.class).inbox("inner"), caller, jdbc);
+            refusesLocalTransactionInsideJta(context.getBean(Outbox.class), caller, jdbc);
+            onlyWarnsOnAPoolOutsideOfJta(caller);
         } finally {
             pool.close();
             atomikos.close();
+        }
+    }
+
+    /** Even a query would enlist the connection, and so commit the earlier writes. */
+    private static void refusesJtaInsideWork(Tcc tcc, Inbox inbox, TransactionTemplate writing, JdbcTemplate jdbc) {
+        TransactionTemplate reading = new TransactionTemplate(Objects.requireNonNull(writing.getTransactionManager()));
+        reading.setReadOnly(true);
+        for (TransactionTemplate inner : List.of(writing, reading)) {
+            Inbox.Action work = connection -> {
+                jdbc.update("INSERT INTO account VALUES ('half', 1)");
+                inner.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
+            };
+            assertThat(order(tcc, "inner-" + inner.isReadOnly(), work)).hasStackTraceContaining("not allowed");
+            assertThat(catchThrowable(() -> inbox.once("order-1", work))).hasStackTraceContaining("not allowed");
+        }
+        assertThat(order(tcc, "writes-elsewhere", connection -> writing.executeWithoutResult(status -> {})))
+                .hasStackTraceContaining("outside of @Transactional");
+        assertThat(order(tcc, "reads-elsewhere", connection -> {
+                    reading.executeWithoutResult(status -> {});
+                    jdbc.execute("SELECT 1");
+                }))
+                .isNull();
+        assertThat(changed(jdbc)).isEmpty();
+    }
+
+    private static void refusesLocalTransactionInsideJta(Outbox outbox, TransactionTemplate caller, JdbcTemplate jdbc) {
+        Inbox inbox = outbox.inbox("orders");
+        Inbox.Action work = connection -> jdbc.update("INSERT INTO account VALUES ('once', 1)");
+        caller.executeWithoutResult(status -> {
+            assertThat(catchThrowable(() -> inbox.once("order-1", work))).hasMessageContaining("call outside");
+            assertThat(catchThrowable(() -> outbox.inTransaction(connection -> true)))
+                    .hasMessageContaining("call outside");
+            jdbc.update("INSERT INTO account VALUES ('caller', 1)");
+        });
+        assertThat(catchThrowable(() -> inbox.once("order-1", work))).isNull();
+        assertThat(changed(jdbc)).containsExactlyInAnyOrder("caller", "once");
+    }
+
+    private static void onlyWarnsOnAPoolOutsideOfJta(TransactionTemplate jta) {
+        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.JtaTransactions");
+                Outbox local = SqlOutbox.builder(new DriverManagerDataSource(Server.POSTGRESQL.create()))
+                        .open()) {
+            for (int call = 0; call < 2; call++) {
+                assertThat(catchThrowable(() -> local.inTransaction(connection -> jta.execute(status -> true))))
+                        .isNull();
+            }
+            jta.executeWithoutResult(status -> assertThat(catchThrowable(() -> local.inTransaction(connection -> true)))
+                    .isNull());
+            assertThat(warnings.texts()).singleElement().asString().contains("commits on its own");
         }
     }
 }

@@ -28,6 +28,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     private final ApplicationWork work;
     final HookBean hook;
     private final CallTraces traces;
+    private final DetachedEntities detached = new DetachedEntities();
     private final Thread starter = Thread.currentThread();
     private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
     private volatile @Nullable List<ManagedTransactions> found;
@@ -80,6 +81,15 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
                 .filter(application -> application.work.hasAllBeans())
                 .flatMap(application -> application.all().stream())
                 .toList();
+    }
+
+    /** Warns if the work uses JPA apart from its transaction; see {@link DetachedEntities}. */
+    static void watchOtherSessions(BoundResources duringWork) {
+        for (ApplicationManagers application : RUNNING) {
+            if (application.work.hasAllBeans()) {
+                application.detached.watch(application.all(), duringWork);
+            }
+        }
     }
 
     private boolean has(DataSource source) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /** Changes what Spring has bound to this thread, and undoes these changes at its close. Not thread-safe. */
 final class BoundResources implements AutoCloseable {
@@ -35,6 +36,26 @@ final class BoundResources implements AutoCloseable {
         Trigger trigger = new Trigger(check);
         replace(key, trigger);
         undo.push(() -> trigger.isArmed = false);
+    }
+
+    /** As {@link #beforeUse}, if the key has no resource. One that the code binds after the check stays bound. */
+    void beforeUseIfUnbound(Object key, Runnable check) {
+        if (peek(key) == null) {
+            Trigger trigger = new Trigger(check);
+            set(key, trigger);
+            undo.push(() -> {
+                trigger.isArmed = false;
+                if (trigger.equals(peek(key))) {
+                    set(key, null);
+                }
+            });
+        }
+    }
+
+    /** Unlike {@code getResource}, this does not count as a use of the resource. */
+    static @Nullable Object peek(Object key) {
+        return TransactionSynchronizationManager.getResourceMap()
+                .get(TransactionSynchronizationUtils.unwrapResourceIfNecessary(key));
     }
 
     /** Unbinds all resources, and returns them. Runs no check of {@link #beforeUse}. */

@@ -1,11 +1,19 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.sql.DriverTypes;
 import jakarta.transaction.InvalidTransactionException;
+import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -13,18 +21,109 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
- * Suspends transactions of Spring's manager for JTA. Hiding Spring's resources is not enough for those, because a pool
- * asks JTA itself, and then lends the connection of the thread's transaction. Needs {@code jakarta.transaction-api}.
+ * Keeps Coordkit's transactions apart from those of Spring's manager for JTA. Hiding Spring's resources is not enough,
+ * because a pool asks JTA itself, and then lends the connection of the thread's transaction. Needs
+ * {@code jakarta.transaction-api}.
  */
 final class JtaTransactions {
     private static final Logger log = LoggerFactory.getLogger(JtaTransactions.class);
 
+    private static final String INSIDE_WORK =
+            "A JTA transaction is not allowed in a transaction that Coordkit runs, because it"
+                    + " would commit on its own. Use the connection that Coordkit passes, or a JdbcTemplate outside of"
+                    + " @Transactional";
+    private static final String AROUND_WORK =
+            "Coordkit cannot begin a transaction inside one of JtaTransactionManager. Make this"
+                    + " call outside of that transaction";
+
+    /** These classes never enlist a connection. Their subclasses may. */
+    private static final List<String> LOCAL_SOURCES = List.of(
+            "com.zaxxer.hikari.HikariDataSource",
+            "com.alibaba.druid.pool.DruidDataSource",
+            "org.apache.commons.dbcp2.BasicDataSource",
+            "org.apache.tomcat.jdbc.pool.DataSource",
+            "org.springframework.jdbc.datasource.DriverManagerDataSource");
+
     private JtaTransactions() {}
 
-    /** Returns a listener that warns once if code in a transaction of Coordkit begins one of this manager for JTA. */
-    static Optional<TransactionExecutionListener> warningFor(PlatformTransactionManager candidate) {
+    private static Stream<TransactionManager> managers() {
+        return ApplicationManagers.beansOfAllApplications(PlatformTransactionManager.class)
+                .flatMap(bean -> DataSourceKeys.target(bean) instanceof JtaTransactionManager jta
+                        ? Stream.ofNullable(jta.getTransactionManager())
+                        : Stream.empty());
+    }
+
+    /** Whether the application uses JTA, and this data source may take part in it. */
+    static boolean mayEnlist(DataSource source) {
+        return managers().findAny().isPresent() && LOCAL_SOURCES.stream().noneMatch(type -> isOrWraps(source, type));
+    }
+
+    /** Call this before Coordkit begins a transaction on a data source that {@link #mayEnlist}. */
+    static void requireNone() {
+        if (isActive()) {
+            throw new IllegalStateException(AROUND_WORK);
+        }
+    }
+
+    /** Keeps JTA out of a transaction on a data source that {@link #mayEnlist}. */
+    static void exclude(BoundResources duringWork, DataSource source, ApplicationFramework.Transaction transaction) {
+        duringWork.replace(Exclusion.class, new Exclusion(DataSourceKeys.of(source), transaction));
+    }
+
+    private record Exclusion(DataSource source, ApplicationFramework.Transaction transaction) {
+        static Optional<Exclusion> current() {
+            return Optional.ofNullable((Exclusion) TransactionSynchronizationManager.getResource(Exclusion.class));
+        }
+
+        private void refuse() {
+            throw TransactionBoundary.forbidden(transaction, INSIDE_WORK);
+        }
+
+        /** Even a query would enlist Coordkit's connection. JTA would then commit the earlier writes. */
+        void refuseConnectionUntilEnd() {
+            BoundResources hidden = new BoundResources();
+            hidden.beforeUse(source, this::refuse);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    hidden.close();
+                }
+            });
+        }
+    }
+
+    private static boolean isOrWraps(DataSource source, String type) {
+        try {
+            return DriverTypes.unwrap(source, type)
+                    .filter(pool -> ClassUtils.getUserClass(pool.target()) == pool.type())
+                    .isPresent();
+        } catch (SQLException | RuntimeException e) { // wrappers throw anything
+            return false;
+        }
+    }
+
+    /** Whether this thread has a JTA transaction that has not begun to end. */
+    private static boolean isActive() {
+        return managers().anyMatch(manager -> {
+            try {
+                int status = manager.getStatus();
+                return status == Status.STATUS_ACTIVE || status == Status.STATUS_MARKED_ROLLBACK;
+            } catch (SystemException e) {
+                throw new TransactionSystemException("The status of the JTA transaction could not be read", e);
+            }
+        });
+    }
+
+    /**
+     * Returns a listener that refuses a writing transaction of this manager for JTA inside one of Coordkit. If Coordkit's
+     * pool is outside of JTA, the transaction is meant for other resources, and the listener only warns once.
+     */
+    static Optional<TransactionExecutionListener> listenerFor(PlatformTransactionManager candidate) {
         if (!(candidate instanceof JtaTransactionManager)) {
             return Optional.empty();
         }
@@ -32,7 +131,11 @@ final class JtaTransactions {
         return Optional.of(new TransactionExecutionListener() {
             @Override
             public void beforeBegin(TransactionExecution next) {
-                if (!next.isReadOnly() && ThreadBoundConnection.isBound() && !hasWarned.getAndSet(true)) {
+                if (next.isReadOnly()) {
+                    return;
+                }
+                Exclusion.current().ifPresent(Exclusion::refuse);
+                if (ThreadBoundConnection.isBound() && !hasWarned.getAndSet(true)) {
                     log.warn(
                             "The JTA transaction '{}' begins inside a step or own writes. It commits on its own, also if"
                                     + " they fail. Write through their connection, or with a JdbcTemplate outside of"
@@ -40,16 +143,24 @@ final class JtaTransactions {
                             next.getTransactionName());
                 }
             }
+
+            @Override
+            public void afterBegin(TransactionExecution begun, @Nullable Throwable failure) {
+                if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
+                    Exclusion.current().ifPresent(Exclusion::refuseConnectionUntilEnd);
+                }
+            }
         });
     }
 
-    /** Suspends this thread's transaction until {@code hidden} closes, if the candidate is a manager for JTA. */
-    static void suspend(PlatformTransactionManager candidate, BoundResources hidden) {
-        TransactionManager manager = DataSourceKeys.target(candidate) instanceof JtaTransactionManager jta
-                ? jta.getTransactionManager()
-                : null;
+    /** Suspends this thread's transaction until {@code hidden} closes. */
+    static void suspend(BoundResources hidden) {
+        managers().forEach(manager -> suspend(manager, hidden));
+    }
+
+    private static void suspend(TransactionManager manager, BoundResources hidden) {
         try {
-            if (manager != null && manager.getTransaction() != null) {
+            if (manager.getTransaction() != null) {
                 Transaction suspended = manager.suspend();
                 hidden.atClose(() -> resume(manager, suspended));
             }

@@ -44,7 +44,7 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
             all.add(1, new Marker());
         }
         if (OuterTransactions.HAS_JTA) {
-            JtaTransactions.warningFor(manager).ifPresent(all::add);
+            JtaTransactions.listenerFor(manager).ifPresent(all::add);
         }
         manager.setTransactionExecutionListeners(all);
         return manager;

@@ -15,7 +15,6 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * Watches another {@code DataSource} bean while Coordkit runs a transaction. The bean may lead to the same database, as a
@@ -51,29 +50,24 @@ final class OtherDataSource extends ConnectionHolder {
         this.duringWork = duringWork;
     }
 
-    /** Watches each bean for which nothing is bound yet. */
+    /** Watches each bean for which nothing is bound yet, and the JPA sessions on it. */
     static void watchAll(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
         ApplicationManagers.beansOfAllApplications(DataSource.class)
                 .map(DataSourceKeys::of)
-                .filter(source -> !(source instanceof ScopedObject) && bound(source) == null)
+                .filter(source -> !(source instanceof ScopedObject) && BoundResources.peek(source) == null)
                 .forEach(source -> {
                     OtherDataSource other = new OtherDataSource(source, transaction, duringWork);
                     duringWork.replace(source, other);
                     duringWork.atClose(other::close);
                 });
-    }
-
-    /** Unlike {@code getResource}, this does not count as a use of the resource. */
-    private static @Nullable Object bound(DataSource source) {
-        return TransactionSynchronizationManager.getResourceMap()
-                .get(TransactionSynchronizationUtils.unwrapResourceIfNecessary(source));
+        ApplicationManagers.watchOtherSessions(duringWork);
     }
 
     /** Call this before a manager begins a transaction. Its statements cannot be seen, so it must be read-only. */
     static void beforeBegin(PlatformTransactionManager manager, TransactionExecution next) {
         if (TransactionSynchronizationManager.getResourceMap().values().stream()
                         .anyMatch(OtherDataSource.class::isInstance)
-                && DataSourceKeys.ofManager(manager).map(OtherDataSource::bound).orElse(null)
+                && DataSourceKeys.ofManager(manager).map(BoundResources::peek).orElse(null)
                         instanceof OtherDataSource other) {
             if (!next.isReadOnly() && isSameDatabase(other.transaction, other.source)) {
                 other.refuse();
@@ -121,7 +115,7 @@ final class OtherDataSource extends ConnectionHolder {
     /** Spring also calls this right after it has unbound a resource. */
     @Override
     public boolean isVoid() {
-        if (outlastsUnbinding && bound(source) == null) {
+        if (outlastsUnbinding && BoundResources.peek(source) == null) {
             outlastsUnbinding = false;
             TransactionSynchronizationManager.bindResource(source, this);
         }

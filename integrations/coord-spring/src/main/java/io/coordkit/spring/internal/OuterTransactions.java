@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -43,6 +42,9 @@ final class OuterTransactions implements AutoCloseable {
     /** Of the part that begins the new transaction. */
     final boolean isOfStarter;
 
+    /** The data source of the new transaction, if it may take part in JTA. */
+    private @Nullable DataSource enlisting;
+
     private OuterTransactions(boolean isOfStarter) {
         this.isOfStarter = isOfStarter;
     }
@@ -56,6 +58,10 @@ final class OuterTransactions implements AutoCloseable {
             throws SQLException {
         OuterTransactions outer = new OuterTransactions(isOfStarter);
         outer.refuseNesting();
+        if (HAS_JTA && !transaction.isByUrl() && JtaTransactions.mayEnlist(source)) {
+            JtaTransactions.requireNone();
+            outer.enlisting = source;
+        }
         try (outer) {
             outer.suspend();
             if (manager.isPresent()) {
@@ -73,7 +79,9 @@ final class OuterTransactions implements AutoCloseable {
         Collection<Object> bound;
         List<CallerEntities> entities;
         try {
-            outer.suspendJta();
+            if (HAS_JTA) {
+                JtaTransactions.suspend(outer.hidden);
+            }
             bound = outer.hidden.hideAll();
             entities = HAS_HIBERNATE ? CallerEntities.watch(bound) : List.of();
         } catch (RuntimeException | LinkageError e) {
@@ -155,13 +163,6 @@ final class OuterTransactions implements AutoCloseable {
         }
     }
 
-    private void suspendJta() {
-        if (HAS_JTA) {
-            ApplicationManagers.beansOfAllApplications(PlatformTransactionManager.class)
-                    .forEach(manager -> JtaTransactions.suspend(manager, hidden));
-        }
-    }
-
     /** Coordkit's own callback would refuse to pause. But {@code inTransaction} is meant to commit on its own. */
     private Stream<TransactionSynchronization> ofApplication() {
         return callbacks.stream().filter(each -> !(each instanceof TransactionBoundary));
@@ -176,8 +177,11 @@ final class OuterTransactions implements AutoCloseable {
                 || (resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
     }
 
-    /** Refuses each use of the outer resources that the new transaction has not replaced. */
+    /** Refuses each use of the outer resources that the new transaction has not replaced, and of JTA. */
     void refuseUse(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
+        if (enlisting != null) {
+            JtaTransactions.exclude(duringWork, enlisting, transaction);
+        }
         long databases = resources.values().stream()
                 .filter(ConnectionHolder.class::isInstance)
                 .count();

@@ -5,6 +5,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
 import io.coordkit.spring.internal.CallerTransaction;
+import io.coordkit.spring.internal.DynamicDataSources;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
@@ -46,12 +47,17 @@ final class LockedInterceptor implements MethodInterceptor {
                         ? call.getMethod()
                         : AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass()));
         return switch (method.kind()) {
-            case PLAIN -> run(new LockedCall(method, call, beans));
+            case PLAIN -> runPlain(new LockedCall(method, call, beans));
             case ASYNC_FUTURE -> futures.runHere(new LockedCall(method, call, beans));
             case FUTURE -> start(method, call);
             case PUBLISHER -> new LockedPublishers(requests, holds, beans).publisher(method, call);
             case COROUTINE -> new LockedPublishers(requests, holds, beans).coroutine(method, call);
         };
+    }
+
+    private @Nullable Object runPlain(LockedCall call) throws Exception {
+        boolean endsWithMethod = ThreadHolds.HAS_TRANSACTIONS && !CallerTransaction.isOpen() && !holds.has(call.name());
+        return endsWithMethod ? DynamicDataSources.runLocked(call.method(), beans, () -> run(call)) : run(call);
     }
 
     private @Nullable Object run(LockedCall call) throws Exception {

@@ -30,6 +30,11 @@ final class ThreadHolds {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Set<Run>> guarded = ThreadLocal.withInitial(ConcurrentHashMap::newKeySet);
 
+    /** Returns whether the current thread has this lock. */
+    boolean has(String name) {
+        return held.get().containsKey(name);
+    }
+
     /** Returns another hold if the current thread has this lock. */
     Optional<Hold> reenter(String name) {
         return Optional.ofNullable(held.get().get(name)).map(Hold::reenter);

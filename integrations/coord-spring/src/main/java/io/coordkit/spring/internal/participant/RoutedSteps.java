@@ -1,10 +1,10 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.spring.internal.DynamicDataSources;
 import io.coordkit.sql.JdbcUrl;
 import java.lang.reflect.Method;
 import java.sql.DatabaseMetaData;
-import java.sql.SQLException;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -18,13 +18,12 @@ import org.springframework.jdbc.support.MetaDataAccessException;
  */
 final class RoutedSteps {
     private static final Logger log = LoggerFactory.getLogger(RoutedSteps.class);
-    private static final String LIBRARY = "com.baomidou.dynamic.datasource.";
 
     private RoutedSteps() {}
 
     /** @throws io.coordkit.ConfigurationException if the step would write to another database than it names */
     static void requireDatabaseOf(DataSource source, StepMethod step) {
-        Optional<String> key = step.annotationValue(LIBRARY + "annotation.DS")
+        Optional<String> key = step.annotationValue(DynamicDataSources.ANNOTATION)
                 .filter(value -> !value.startsWith("#")); // an expression has a value only during a call
         if (key.isPresent() && leadsElsewhere(source, key.get())) {
             throw step.mistake("has @DS(\"" + key.get() + "\"), but would write to the default database, because its"
@@ -35,14 +34,14 @@ final class RoutedSteps {
 
     private static boolean leadsElsewhere(DataSource source, String key) {
         try {
-            Optional<DriverTypes.Unwrapped> router = DriverTypes.unwrap(source, LIBRARY + "DynamicRoutingDataSource");
+            Optional<DriverTypes.Unwrapped> router = DynamicDataSources.router(source);
             if (router.isEmpty()) {
                 return false;
             }
             Method lookUp = router.get().type().getMethod("getDataSource", String.class);
             return !address((DataSource) lookUp.invoke(router.get().target(), key))
                     .equals(address(source));
-        } catch (SQLException | ReflectiveOperationException | MetaDataAccessException e) {
+        } catch (ReflectiveOperationException | MetaDataAccessException e) {
             log.warn("The database of @DS(\"{}\") cannot be checked. Steps always use the default database", key, e);
             return false;
         }
