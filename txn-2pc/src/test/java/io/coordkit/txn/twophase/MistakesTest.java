@@ -209,7 +209,7 @@ public class MistakesTest {
                     in(
                             "twophase.ParticipantPreparation",
                             named("canCommit"),
-                            MethodCall.invoke(named("prepare")).withArgument(0))),
+                            MethodCall.invoke(named("prepare")).withAllArguments())),
             mistake(
                     "has nobody to ask",
                     "X36",
