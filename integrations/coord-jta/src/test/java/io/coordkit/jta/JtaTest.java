@@ -316,6 +316,12 @@ class JtaTest {
             pool.setJdbcUrl(url);
             pool.setMinimumIdle(0);
             pool.setAutoCommit(hasAutoCommit);
+            assertThatThrownBy(Coordkit.on(Jta.dataSource(pool, MANAGER)).participant(IDLE, NO_STEPS)::open)
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("takes part");
+            assertThatThrownBy(Coordkit.on(Jta.dataSource(pool, MANAGER)).saga(JtaShop.CHECKOUT)::open)
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("takes part");
             try (Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER)).open()) {
                 assertThatThrownBy(() -> kit.inbox("lost").once("1", connection -> {}))
                         .isInstanceOf(ConfigurationException.class)
