@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import java.sql.Array;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -24,6 +25,7 @@ final class NativeHints implements RuntimeHintsRegistrar {
             PreparedStatement.class,
             CallableStatement.class,
             ResultSet.class,
+            Array.class,
             DatabaseMetaData.class);
     /** Data sources for two-phase commit, and types for the check of MySQL's settings. */
     private static final List<String> DRIVERS = List.of(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.core.internal.ConflictRefusals;
-import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.PermanentEntry;
 import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.internal.StuckNote;
@@ -45,7 +45,7 @@ class ReleasedEncodingsTest {
         assertThat(ConflictRefusals.reason("shop"))
                 .isEqualTo("database 'shop' rolled back its changes because of a conflict with another transaction");
         assertThat(StuckTransactions.REPORT).isEqualTo("coordkit:diverged:");
-        assertThat(GuardedCalls.FORBIDDEN).isEqualTo("its code did something forbidden: ");
+        assertThat(ParticipantEntry.FORBIDDEN).isEqualTo("its code did something forbidden: ");
     }
 
     @Test
