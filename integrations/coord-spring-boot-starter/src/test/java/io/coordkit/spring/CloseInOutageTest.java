@@ -35,7 +35,8 @@ class CloseInOutageTest {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "coordkit.locks.uri", "memory:close-in-outage",
                 "coordkit.ids.order.type", "segment",
-                "coordkit.ids.event.type", "snowflake"));
+                "coordkit.ids.event.type", "snowflake",
+"coordkit.ids.event.window", "2s"));
         List.of(
                         "ids.order.store",
                         "ids.event.worker-store",
