@@ -30,8 +30,11 @@ final class Deployment implements AutoCloseable {
     /** @param name begins the names of the log files */
     void start(String name) {
         String proxied = url.replace(database.address(), toDatabase.address());
-        instances.add(new Instance(name + "-pool", proxied, "app:database", "http://127.0.0.1:" + httpPort, "grpc://" + toGrpc.address()));
-        instances.add(new Instance(name + "-url", proxied, proxied, "grpc://127.0.0.1:" + grpcPort, "http://" + toHttp.address()));
+        String ofPool = proxied + "&socketTimeout=30"; // as the manual demands
+        instances.add(new Instance(
+                name + "-pool", ofPool, "app:database", "http://127.0.0.1:" + httpPort, "grpc://" + toGrpc.address()));
+        instances.add(new Instance(
+                name + "-url", ofPool, proxied, "grpc://127.0.0.1:" + grpcPort, "http://" + toHttp.address()));
         instances.forEach(each -> each.await("ready", TIMEOUT));
     }
 
@@ -46,8 +49,11 @@ final class Deployment implements AutoCloseable {
 
     /** Idle sessions do not count, because pools keep them for minutes. */
     int busySessions() {
-        return ledger.database().withHandle(db -> db.select("SELECT count(*) FROM pg_stat_activity WHERE datname = 'shop' AND state <> 'idle'")
-                .mapTo(Integer.class).one());
+        return ledger.database()
+                .withHandle(db -> db.select(
+                                "SELECT count(*) FROM pg_stat_activity WHERE datname = 'shop' AND state <> 'idle'")
+                        .mapTo(Integer.class)
+                        .one());
     }
 
     void kill() {

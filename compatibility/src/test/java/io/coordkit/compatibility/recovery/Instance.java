@@ -26,9 +26,14 @@ final class Instance {
     List<String> newLines() {
         try {
             String text = Files.readString(output);
-            List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().skip(linesRead).toList();
+            List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1)
+                    .lines()
+                    .skip(linesRead)
+                    .toList();
             linesRead += lines.size();
-            assertThat(process.isAlive()).as("%s still runs after %s", this, lines).isTrue();
+            assertThat(process.isAlive())
+                    .as("%s still runs after %s", this, lines)
+                    .isTrue();
             return lines;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

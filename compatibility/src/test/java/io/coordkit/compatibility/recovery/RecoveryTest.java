@@ -3,8 +3,8 @@ package io.coordkit.compatibility.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.compatibility.recovery.ShopProcess.Command;
-import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +41,9 @@ class RecoveryTest {
             end.run();
 
             Instant ended = Instant.now();
-            assertThat(Observation.of(shop, Duration.ZERO).complaints).as("the fault has hit").isNotEmpty();
+            assertThat(Observation.of(shop, Duration.ZERO).complaints)
+                    .as("the fault has hit")
+                    .isNotEmpty();
             awaitWell(shop, TestSize.of(1, 3), seen -> {
                 List<String> remains = new ArrayList<>(seen.levelsAbove(usual));
                 remains.addAll(shop.ledger.openFrom(Instant.now().minus(OBSERVATION)));
@@ -80,7 +82,8 @@ class RecoveryTest {
     }
 
     /** Waits for that many observations in a row without a complaint, and returns the last one. */
-    private static Observation awaitWell(Deployment shop, int times, Function<Observation, List<String>> furtherComplaints)
+    private static Observation awaitWell(
+            Deployment shop, int times, Function<Observation, List<String>> furtherComplaints)
             throws InterruptedException {
         Instant limit = Instant.now().plus(Deployment.TIMEOUT);
         for (int inARow = 0; ; ) {
@@ -90,7 +93,9 @@ class RecoveryTest {
             if (Instant.now().isAfter(limit)) {
                 assertThat(complaints).as("after %s", Deployment.TIMEOUT).isEmpty();
             }
-            complaints.stream().findFirst().ifPresent(first -> System.out.println(complaints.size() + " complaints, such as " + first));
+            complaints.stream()
+                    .findFirst()
+                    .ifPresent(first -> System.out.println(complaints.size() + " complaints, such as " + first));
             inARow = complaints.isEmpty() ? inARow + 1 : 0;
             if (inARow == times) {
                 return seen;
@@ -100,6 +105,9 @@ class RecoveryTest {
 
     private static void assertNothingIsLost(Deployment shop) {
         shop.run(Command.DRAIN);
-        Patiently.await("the ledger balances", Deployment.TIMEOUT, () -> shop.ledger.openFrom(Instant.now()).isEmpty());
+        Patiently.await(
+                "the ledger balances",
+                Deployment.TIMEOUT,
+                () -> shop.ledger.openFrom(Instant.now()).isEmpty());
     }
 }

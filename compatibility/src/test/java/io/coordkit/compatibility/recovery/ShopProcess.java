@@ -1,31 +1,32 @@
 package io.coordkit.compatibility.recovery;
 
-import io.coordkit.testkit.Patiently;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.compatibility.recovery.WholeShop.Call;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.TestSize;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import java.util.Arrays;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Runs a {@link WholeShop} under steady load. It reads commands, and prints a line for each call. */
 final class ShopProcess {
-    /** So many sales queue for about 2 s. That is more than they may wait during an overload. */
-    private static final int SELLERS = 12;
+    /** At full size, sales queue for about 2 s. That is more than they may wait during an overload. */
+    private static final int SELLERS = TestSize.of(8, 12);
 
     /** Three spare connections, and the one on which locks listen. */
     private static final int KEPT = 4;
@@ -46,7 +47,8 @@ final class ShopProcess {
 
     private final HikariDataSource pool = new HikariDataSource();
     private final ExecutorService callers = Executors.newCachedThreadPool(task -> new Thread(task, CALLER));
-    private final ScheduledExecutorService load = Executors.newScheduledThreadPool(2 * SELLERS, task -> new Thread(task, CALLER));
+    private final ScheduledExecutorService load =
+            Executors.newScheduledThreadPool(2 * SELLERS, task -> new Thread(task, CALLER));
     private final WholeShop shop;
     private CompletableFuture<Boolean> mended = new CompletableFuture<>();
 
@@ -89,7 +91,10 @@ final class ShopProcess {
                 load.shutdown();
                 load.awaitTermination(1, TimeUnit.MINUTES);
                 kit.awaitIdle(Duration.ofMinutes(3));
-Patiently.await("the pool has its connections back", Duration.ofMinutes(1), () -> pool.getHikariPoolMXBean().getActiveConnections() <= KEPT);
+                Patiently.await(
+                        "the pool has its connections back",
+                        Duration.ofMinutes(1),
+                        () -> pool.getHikariPoolMXBean().getActiveConnections() <= KEPT);
             }
             case CLOSE -> {
                 load.shutdown();
@@ -102,7 +107,8 @@ Patiently.await("the pool has its connections back", Duration.ofMinutes(1), () -
         for (Call call : Call.values()) {
             boolean isSale = call == Call.SALE;
             for (int worker = 0; worker < (isSale ? SELLERS : 1); worker++) {
-                var unused = load.scheduleWithFixedDelay(() -> make(call, "worker"), worker * 250L, isSale ? 100 : 2_000, TimeUnit.MILLISECONDS);
+                var unused = load.scheduleWithFixedDelay(
+                        () -> make(call, "worker"), worker * 250L, isSale ? 100 : 2_000, TimeUnit.MILLISECONDS);
             }
         }
         var unusedRate = load.scheduleAtFixedRate(() -> callEachKind("rate"), 0, 2, TimeUnit.SECONDS);
@@ -142,6 +148,7 @@ Patiently.await("the pool has its connections back", Duration.ofMinutes(1), () -
                 .map(thread -> thread.getName().replaceAll("[-#]?\\d+", ""))
                 .filter(name -> !name.equals(CALLER))
                 .toList();
-        System.out.println("threads " + names.size() + " " + names.stream().collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting())));
+        System.out.println("threads " + names.size() + " "
+                + names.stream().collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting())));
     }
 }

@@ -29,7 +29,8 @@ import org.postgresql.xa.PGXADataSource;
 final class WholeShop {
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
     private static final ParticipantType<String, Void> WALLET = ParticipantType.of("wallet", Codec.text());
-    private static final ParticipantType<String, String> PACKER = ParticipantType.of("packer", Codec.text(), Codec.text());
+    private static final ParticipantType<String, String> PACKER =
+            ParticipantType.of("packer", Codec.text(), Codec.text());
     private static final Duration WAIT = Duration.ofSeconds(20);
 
     /** The kinds of calls. */
@@ -64,11 +65,21 @@ final class WholeShop {
                 .saga(shipment)
                 .destination("mail", other.toString(), access(other))
                 .serve(WALLET, reserving("SELECT 1"))
-                .serve(PACKER, GuardedSagaParticipant.steps((step, id) -> fulfil(step.connection(), "parcel", id), (step, id, parcel) -> {}))
+                .serve(
+                        PACKER,
+                        GuardedSagaParticipant.steps(
+                                (step, id) -> fulfil(step.connection(), "parcel", id), (step, id, parcel) -> {}))
                 .serve("mail", this::receive)
                 .asks("shop", other.toString(), access(other))
                 .listen(new InetSocketAddress(self.getHost(), self.getPort()), access(self));
-        List.of("locks.uri", "ids.order.store", "ids.event.worker-store", "tcc.log", "two-phase.log", "sagas.database", "outbox.database")
+        List.of(
+                        "locks.uri",
+                        "ids.order.store",
+                        "ids.event.worker-store",
+                        "tcc.log",
+                        "two-phase.log",
+                        "sagas.database",
+                        "outbox.database")
                 .forEach(key -> setup.set("coordkit." + key, store));
     }
 
@@ -99,13 +110,18 @@ final class WholeShop {
                     Ledger.promise(step.handle().getConnection(), "end", id);
                     return null;
                 },
-                (step, id, none) -> List.of("end", "confirm").forEach(effect -> fulfil(step.handle().getConnection(), effect, id)),
+                (step, id, none) -> List.of("end", "confirm")
+                        .forEach(effect -> fulfil(step.handle().getConnection(), effect, id)),
                 (step, id, none) -> fulfil(step.handle().getConnection(), "end", id));
     }
 
     private Saga<String> shipment() {
         SagaStep<String, String> label = SagaStep.outside(
-                "label", KeyGuarantee.repeatsAnswers(Duration.ofDays(1)), Codec.text(), (step, id) -> id, (step, id, made) -> {});
+                "label",
+                KeyGuarantee.repeatsAnswers(Duration.ofDays(1)),
+                Codec.text(),
+                (step, id) -> id,
+                (step, id, made) -> {});
         SagaStep<String, Void> announce = SagaStep.local(
                 "announce", (step, id) -> setup.kit().outbox().send(step.connection(), "mail", id, Codec.text(), id));
         return Saga.named("shipment", 1, Codec.text())
@@ -124,13 +140,21 @@ final class WholeShop {
         Coordkit kit = setup.kit();
         String id = call + "-" + UUID.randomUUID();
         switch (call) {
-            case SALE, PAYMENT -> kit.tcc().begin(id)
-                    .run(tx -> tx.enlist(call == Call.SALE ? STOCK : WALLET, id), (connection, branch) -> Ledger.promise(connection, "confirm", id))
-                    .orElseThrow();
-            case TRANSFER -> kit.twoPhase().begin(id).run(tx -> {
-                        Ledger.promise(tx.connection("bank"), "confirm", id);
-                        return tx.enlist(WALLET, id);
-                    }).orElseThrow();
+            case SALE, PAYMENT ->
+                kit.tcc()
+                        .begin(id)
+                        .run(
+                                tx -> tx.enlist(call == Call.SALE ? STOCK : WALLET, id),
+                                (connection, branch) -> Ledger.promise(connection, "confirm", id))
+                        .orElseThrow();
+            case TRANSFER ->
+                kit.twoPhase()
+                        .begin(id)
+                        .run(tx -> {
+                            Ledger.promise(tx.connection("bank"), "confirm", id);
+                            return tx.enlist(WALLET, id);
+                        })
+                        .orElseThrow();
             case SHIPMENT -> ship(kit, id);
             case LOCK -> {
                 try (Hold hold = kit.locks().mutex("till").acquire(WAIT)) {

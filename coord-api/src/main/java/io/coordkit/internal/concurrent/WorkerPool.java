@@ -1,11 +1,15 @@
 package io.coordkit.internal.concurrent;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +29,7 @@ final class WorkerPool extends ThreadPoolExecutor {
 
     @Override
     public void execute(Runnable task) {
-        if (!isShutdown() && ((Tasks) getQueue()).offerToIdle(task) && !(isShutdown() && remove(task))) {
+        if (!isShutdown() && ((Tasks) getQueue()).offerToIdle(task)) {
             return;
         }
         try {
@@ -43,60 +47,77 @@ final class WorkerPool extends ThreadPoolExecutor {
         }
     }
 
-    /** A queue that knows whether a thread waits for it. A thread that was promised a task does not end. */
+    /**
+     * A queue that hands a task to the thread that became idle last. If idle threads took turns, a light load would keep
+     * all threads of an earlier burst alive. A thread that was promised a task does not end.
+     */
     private static final class Tasks extends LinkedBlockingQueue<Runnable> {
         private static final long serialVersionUID = 1L;
 
-        /** The waiting threads minus the waiting tasks. */
-        private final AtomicInteger idle = new AtomicInteger();
+        private final ReentrantLock lock = new ReentrantLock();
+
+        /** Guarded by the lock. Empty while tasks wait. */
+        private final transient Deque<CompletableFuture<Runnable>> idle = new ArrayDeque<>();
 
         Tasks(int capacity) {
             super(capacity);
         }
 
-        private boolean claimIdle() {
-            return idle.getAndUpdate(count -> count > 0 ? count - 1 : count) > 0;
-        }
-
         boolean offerToIdle(Runnable task) {
-            return claimIdle() && offerCounted(task);
+            return handOver(task, false);
         }
 
         @Override
         public boolean offer(Runnable task) {
-            idle.decrementAndGet();
-            return offerCounted(task);
+            return handOver(task, true);
         }
 
-        private boolean offerCounted(Runnable task) {
-            boolean isAdded = super.offer(task);
-            if (!isAdded) {
-                idle.incrementAndGet();
+        private boolean handOver(Runnable task, boolean mayWait) {
+            CompletableFuture<Runnable> thread;
+            lock.lock();
+            try {
+                thread = idle.poll();
+                if (thread == null) {
+                    return mayWait && super.offer(task);
+                }
+            } finally {
+                lock.unlock();
             }
-            return isAdded;
-        }
-
-        @Override
-        public boolean remove(Object task) {
-            boolean isRemoved = super.remove(task);
-            if (isRemoved) {
-                idle.incrementAndGet();
-            }
-            return isRemoved;
+            return thread.complete(task);
         }
 
         @Override
         public @Nullable Runnable poll(long timeout, TimeUnit unit) throws InterruptedException {
-            idle.incrementAndGet();
+            CompletableFuture<Runnable> next = new CompletableFuture<>();
+            lock.lock();
             try {
-                Runnable task;
-                do {
-                    task = super.poll(timeout, unit);
-                } while (task == null && !claimIdle());
-                return task;
+                Runnable waiting = super.poll();
+                if (waiting != null) {
+                    return waiting;
+                }
+                idle.push(next);
+            } finally {
+                lock.unlock();
+            }
+            try {
+                return next.get(timeout, unit);
+            } catch (ExecutionException | TimeoutException e) {
+                return withdraw(next) ? null : next.join();
             } catch (InterruptedException e) {
-                idle.decrementAndGet();
-                throw e;
+                if (withdraw(next)) {
+                    throw e;
+                }
+                return next.join(); // the pool interrupts the task again if it stops
+            }
+        }
+
+        /** Returns false if the thread was just promised a task. */
+        private boolean withdraw(CompletableFuture<Runnable> thread) {
+            lock.lock();
+            try {
+                return idle.removeIf(each -> each == thread);
+            } finally {
+                lock.unlock();
             }
         }
     }

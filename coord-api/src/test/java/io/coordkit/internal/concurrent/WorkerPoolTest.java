@@ -54,4 +54,24 @@ class WorkerPoolTest {
             workers.shutdownNow();
         }
     }
+
+    @Test
+    void threadsOfABurstEnd_althoughALightLoadContinues() throws Exception {
+        ThreadPoolExecutor workers = new WorkerPool(8, Integer.MAX_VALUE, Thread::new);
+        workers.setKeepAliveTime(500, TimeUnit.MILLISECONDS);
+        try {
+            CyclicBarrier together = new CyclicBarrier(8);
+            Callable<Integer> meet = () -> together.await(20, TimeUnit.SECONDS);
+            assertThat(workers.invokeAll(Collections.nCopies(8, meet))).allSatisfy(Future::get);
+
+            for (int i = 0; i < 1_000 && workers.getPoolSize() > 2; i++) {
+                workers.submit(() -> {}).get();
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
+
+            assertThat(workers.getPoolSize()).isLessThanOrEqualTo(2);
+        } finally {
+            workers.shutdownNow();
+        }
+    }
 }

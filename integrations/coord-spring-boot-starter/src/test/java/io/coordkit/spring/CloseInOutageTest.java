@@ -33,10 +33,14 @@ class CloseInOutageTest {
 
     private static Map<String, String> allParts() {
         Map<String, String> settings = new HashMap<>(Map.of(
-                "coordkit.locks.uri", "memory:close-in-outage",
-                "coordkit.ids.order.type", "segment",
-                "coordkit.ids.event.type", "snowflake",
-"coordkit.ids.event.window", "2s"));
+                "coordkit.locks.uri",
+                "memory:close-in-outage",
+                "coordkit.ids.order.type",
+                "segment",
+                "coordkit.ids.event.type",
+                "snowflake",
+                "coordkit.ids.event.window",
+                "2s"));
         List.of(
                         "ids.order.store",
                         "ids.event.worker-store",

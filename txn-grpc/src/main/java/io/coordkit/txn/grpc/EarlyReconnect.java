@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * waited for 4 s without any answer. If the server is only slow, it can still answer the earlier calls on the old
  * connection.
  *
+ * <p>If a connection is lost during its handshake, gRPC waits for it without a limit. So a channel that has not connected
+ * for 40 s starts anew. This time doubles, because the channel may need 30 s for each dead address of its server.
+ *
  * <p>Keepalive pings are not needed for this. By default, gRPC servers refuse them if they come more often than every
  * 5 minutes.
  *
@@ -32,6 +35,8 @@ import org.slf4j.LoggerFactory;
 final class EarlyReconnect {
     private static final Logger log = LoggerFactory.getLogger(EarlyReconnect.class);
     private static final long SILENCE_NANOS = Duration.ofSeconds(4).toNanos();
+    private static final long FIRST_CONNECT_NANOS = Duration.ofSeconds(40).toNanos();
+    private static final long LONGEST_CONNECT_NANOS = 8 * FIRST_CONNECT_NANOS;
 
     private final Channel channel;
     private final LongSupplier ticker;
@@ -39,7 +44,12 @@ final class EarlyReconnect {
     /** Since when calls have waited without any answer; null if no call waits. */
     private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
 
+    /** Null while the channel is connected. */
+    private final AtomicReference<@Nullable Connecting> connecting = new AtomicReference<>();
+
     private record Silence(long since) {}
+
+    private record Connecting(long since, long limit) {}
 
     EarlyReconnect(Channel channel, LongSupplier ticker) {
         this.channel = channel;
@@ -50,10 +60,29 @@ final class EarlyReconnect {
     /** Must be called before each call on the channel. */
     void begin() {
         silence.compareAndSet(null, new Silence(ticker.getAsLong()));
-        if (channel instanceof ManagedChannel managed
-                && managed.getState(false) == ConnectivityState.TRANSIENT_FAILURE
-                && reconnects.tryPass()) {
-            managed.resetConnectBackoff();
+        if (channel instanceof ManagedChannel managed) {
+            ConnectivityState state = managed.getState(false);
+            if (state == ConnectivityState.READY) {
+                connecting.set(null);
+            } else if (state != ConnectivityState.IDLE) {
+                restartIfOverdue(managed);
+            }
+            if (state == ConnectivityState.TRANSIENT_FAILURE && reconnects.tryPass()) {
+                managed.resetConnectBackoff();
+            }
+        }
+    }
+
+    private void restartIfOverdue(ManagedChannel managed) {
+        long now = ticker.getAsLong();
+        Connecting known = connecting.get();
+        if (known == null) {
+            connecting.compareAndSet(null, new Connecting(now, FIRST_CONNECT_NANOS));
+        } else if (now - known.since() >= known.limit()
+                && connecting.compareAndSet(
+                        known, new Connecting(now, Math.min(2 * known.limit(), LONGEST_CONNECT_NANOS)))) {
+            log.debug("There is still no connection to {}, so the channel starts anew", managed.authority());
+            managed.enterIdle();
         }
     }
 

@@ -173,9 +173,12 @@ final class ReservationSweeper {
 
     private void sweep() {
         Duration idle = poll.idleTime(
-                table.participant(), pause, () -> database.call(AFTER_CONTENTION, sql -> table.withoutDue(sql, BATCH)));
+                table.participant(),
+                pause,
+                () -> database.callIdempotent(AFTER_CONTENTION, sql -> table.withoutDue(sql, BATCH)));
         if (idle.isZero()) {
-            database.call(AFTER_CONTENTION, sql -> table.due(sql, BATCH)).forEach(this::inquireAlone);
+            database.callIdempotent(AFTER_CONTENTION, sql -> table.due(sql, BATCH))
+                    .forEach(this::inquireAlone);
         } else {
             sweeps.wakeIn(idle);
         }
