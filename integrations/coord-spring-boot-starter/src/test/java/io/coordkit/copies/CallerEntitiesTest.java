@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -171,6 +172,8 @@ class CallerEntitiesTest {
         ORPHAN,
         DELETE,
         MERGED_COPY,
+        ONE_TO_ONE,
+        ONE_TO_ONE_OF_COPY,
         BULK_AND_CLEAR,
         BULK_AND_REFRESH
     }
@@ -189,6 +192,11 @@ class CallerEntitiesTest {
                 order.tags = new HashSet<>(Set.of("gift"));
                 order.line("tea").pieces = 5;
                 order.add("pot");
+                entities.merge(order);
+            }
+            case ONE_TO_ONE -> find().bill();
+            case ONE_TO_ONE_OF_COPY -> {
+                order.bill();
                 entities.merge(order);
             }
             case BULK_AND_CLEAR -> {
@@ -241,6 +249,65 @@ class CallerEntitiesTest {
 
         assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea1]");
         assertThat(warnings.texts()).singleElement().asString().contains("have not stored them");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void valueWithoutEquals_isChangedOnlyIfItsColumnWouldChange(boolean isJson) {
+        transactional(() -> {
+            order.converted = isJson ? null : new Order.Note();
+            order.json = isJson ? new Order.JsonNote() : null;
+        });
+
+        ownWrites(this::pay);
+        assertThat(storedAfterReceipt()).startsWith("paid sent");
+        assertThat(warnings.texts()).isEmpty();
+
+        (isJson ? order.json : order.converted).text = "unsaved";
+        ownWrites(this::pay);
+        assertThat((isJson ? order.json : order.converted).text).isEqualTo("unsaved");
+    }
+
+    @Test
+    void oneToOneThatWasSavedBefore_isNoChange_andSurvivesAnAbortedRemoval() {
+        transactional(order::bill);
+        ownWrites(this::pay);
+
+        assertThat(catchThrowable(() -> ownWrites(() -> {
+                    order.invoice = null;
+                    throw new IllegalStateException("no paper");
+                })))
+                .hasStackTraceContaining("no paper");
+
+        assertThat(storedAfterReceipt()).startsWith("paid billed sent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void collectionThatOwnWritesLeaveAlone_staysUsable(boolean isLoaded) {
+        request.clear();
+        Set<String> tags = find().tags;
+        if (isLoaded) {
+            Hibernate.initialize(tags);
+        }
+
+        ownWrites(this::pay);
+        tags.add("gift");
+
+        assertThat(storedAfterReceipt()).isEqualTo("paid sent [gift, web] [cup1, tea1]");
+    }
+
+    @Test
+    void referenceThatOwnWritesLoad_isRefreshedToo() {
+        request.clear();
+        Order reference = request.getReference(Order.class, order.id);
+
+        ownWrites(() -> {
+            Hibernate.initialize(reference);
+            pay();
+        });
+
+        assertThat(storedAfterReceipt()).startsWith("paid sent");
     }
 
     @Test

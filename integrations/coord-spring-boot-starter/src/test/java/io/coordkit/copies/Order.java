@@ -1,6 +1,8 @@
 package io.coordkit.copies;
 
+import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
+import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -8,12 +10,15 @@ import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
+import jakarta.persistence.OneToOne;
 import jakarta.persistence.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.type.SqlTypes;
 
 /** Has no version, so an outdated copy overwrites its row. An outdated line fails instead. */
 @Entity(name = "orders")
@@ -30,6 +35,46 @@ class Order {
 
     @OneToMany(mappedBy = "order", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines = new ArrayList<>();
+
+    @OneToOne(mappedBy = "order", cascade = CascadeType.ALL, orphanRemoval = true)
+    Invoice invoice;
+
+    @Convert(converter = NoteAsText.class)
+    Note converted;
+
+    @JdbcTypeCode(SqlTypes.JSON)
+    JsonNote json;
+
+    /** Has no {@code equals}, so Hibernate sees a change at every flush. */
+    static class Note {
+        public String text = "fragile";
+    }
+
+    static class JsonNote extends Note {}
+
+    static class NoteAsText implements AttributeConverter<Note, String> {
+        @Override
+        public String convertToDatabaseColumn(Note note) {
+            return note == null ? null : note.text;
+        }
+
+        @Override
+        public Note convertToEntityAttribute(String text) {
+            Note note = new Note();
+            note.text = text;
+            return text == null ? null : note;
+        }
+    }
+
+    @Entity(name = "invoice")
+    static class Invoice {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        @OneToOne
+        Order order;
+    }
 
     @Entity(name = "line")
     static class Line {
@@ -55,13 +100,18 @@ class Order {
         return line;
     }
 
+    void bill() {
+        invoice = new Invoice();
+        invoice.order = this;
+    }
+
     Line line(String sku) {
         return lines.stream().filter(line -> line.sku.equals(sku)).findAny().orElseThrow();
     }
 
     @Override
     public String toString() {
-        return state + " " + receipt + " " + new TreeSet<>(tags) + " "
+        return state + (invoice == null ? " " : " billed ") + receipt + " " + new TreeSet<>(tags) + " "
                 + lines.stream().map(line -> line.sku + line.pieces).sorted().toList();
     }
 }

@@ -7,6 +7,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +44,7 @@ public final class CallerEntities {
         for (Object resource : resources) {
             if (resource instanceof EntityManagerHolder holder
                     && holder.getEntityManager().isOpen()
-                    && holder.getEntityManager().getDelegate() instanceof SessionImplementor session
-                    && session.getStatistics().getEntityCount() > 0) {
+                    && holder.getEntityManager().getDelegate() instanceof SessionImplementor session) {
                 all.add(new CallerEntities(session));
             }
         }
@@ -78,7 +79,7 @@ public final class CallerEntities {
             List<EntityCopy> outdated = findOutdated();
             outdated.forEach(copy -> pending.add(copy.entity));
             if (mayRead) {
-                refresh(outdated, pending);
+                refresh(outdated, pending, writes::mayIncludeCollectionsOf);
                 session.afterOperation(true);
             }
             if (!wasConnected) { // the caller may now wait for confirms that need this connection
@@ -136,10 +137,10 @@ public final class CallerEntities {
     }
 
     /** Also refreshes the entities that refer to a deleted one, because their cascade would try to insert it again. */
-    private void refresh(List<EntityCopy> outdated, Set<Object> pending) {
+    private void refresh(List<EntityCopy> outdated, Set<Object> pending, Predicate<EntityKey> withCollections) {
         Set<Object> deleted = identitySet();
         for (EntityCopy copy : outdated) {
-            if (!copy.refresh()) {
+            if (!copy.refresh(withCollections.test(copy.key()))) {
                 deleted.add(copy.entity);
             }
             pending.remove(copy.entity);
@@ -149,7 +150,7 @@ public final class CallerEntities {
                     .filter(copy -> !kept.contains(copy.entity) && copy.refersTo(deleted))
                     .toList();
             referring.forEach(copy -> pending.add(copy.entity));
-            refresh(referring, pending);
+            refresh(referring, pending, any -> true);
         }
     }
 

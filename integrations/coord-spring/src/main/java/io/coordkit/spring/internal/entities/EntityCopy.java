@@ -71,8 +71,7 @@ final class EntityCopy {
 
     /** Whether the entity or one of its collections differs from what the session has loaded. */
     boolean isChanged() {
-        Object[] loaded = entry.getLoadedState(); // null if the entity is read-only
-        return (loaded != null && type.findDirty(type.getValues(entity), loaded, entity, session) != null)
+        return PropertyChanges.exist(session, entity, entry)
                 || collections.entrySet().stream()
                         .anyMatch(
                                 each -> isChanged(each.getKey(), each.getValue().getLoadedPersister()));
@@ -100,21 +99,25 @@ final class EntityCopy {
 
     /**
      * Reads the row into the same object. Hibernate's own {@code refresh} cascades. It would discard the caller's changes
-     * to other entities, and fail on new or deleted ones.
+     * to other entities, and fail on new or deleted ones. Collections stay if they can, because the caller may have them
+     * in variables.
      *
+     * @param withCollections whether loaded collections may be out of date, although the session has not changed them
      * @return false if the row is gone. The entity is detached then
      */
-    boolean refresh() {
+    boolean refresh(boolean withCollections) {
         Object proxy = context.getProxy(key());
         List<CollectionKey> loaded = new ArrayList<>();
-        collections.forEach((collection, known) -> {
-            if (collection.wasInitialized()) {
-                loaded.add(keyOf(known));
+        new IdentityHashMap<>(collections).forEach((collection, known) -> {
+            if ((withCollections && collection.wasInitialized()) || isChanged(collection, known.getLoadedPersister())) {
+                if (collection.wasInitialized()) {
+                    loaded.add(keyOf(known));
+                }
+                detachCollection(collection, known);
+                collections.remove(collection);
             }
         });
-        detach();
-        forgetLazyProperties();
-        if (type.load(entry.getId(), entity, LockMode.NONE, session) == null) {
+        if (!readRow()) {
             return false;
         }
         if (proxy != null) {
@@ -124,6 +127,20 @@ final class EntityCopy {
         session.setReadOnly(entity, entry.isReadOnly());
         loaded.forEach(key -> Hibernate.initialize(context.getCollection(key)));
         return true;
+    }
+
+    private boolean readRow() {
+        boolean isRead = false;
+        try {
+            detachRow();
+            forgetLazyProperties();
+            isRead = type.load(entry.getId(), entity, LockMode.NONE, session) != null;
+            return isRead;
+        } finally {
+            if (!isRead) { // a flush would delete the rows of a collection without an owner
+                collections.forEach(this::detachCollection);
+            }
+        }
     }
 
     private void forgetLazyProperties() {
@@ -136,12 +153,18 @@ final class EntityCopy {
 
     /** Does not cascade either. */
     void detach() {
-        collections.forEach((collection, known) -> {
-            context.getBatchFetchQueue().removeBatchLoadableCollection(known);
-            context.removeCollectionByKey(keyOf(known));
-            context.removeCollectionEntry(collection);
-            collection.unsetSession(session);
-        });
+        collections.forEach(this::detachCollection);
+        detachRow();
+    }
+
+    private void detachCollection(PersistentCollection<?> collection, CollectionEntry known) {
+        context.getBatchFetchQueue().removeBatchLoadableCollection(known);
+        context.removeCollectionByKey(keyOf(known));
+        context.removeCollectionEntry(collection);
+        collection.unsetSession(session);
+    }
+
+    private void detachRow() {
         context.removeEntityHolder(key());
         context.removeEntry(entity);
     }

@@ -14,6 +14,7 @@ import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.AbstractCollectionEvent;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.FlushEntityEvent;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
@@ -29,6 +30,7 @@ final class EntityWrites implements AutoCloseable {
     private final Listener listener;
     private final @Nullable EntityWrites outer;
     private final Set<EntityKey> keys = new HashSet<>();
+    private final Set<EntityKey> withCollections = new HashSet<>();
     private boolean hasCleared;
 
     EntityWrites(SessionFactoryImplementor factory) {
@@ -38,7 +40,11 @@ final class EntityWrites implements AutoCloseable {
     }
 
     boolean mayInclude(EntityKey key) {
-        return hasCleared || keys.contains(key);
+        return keys.contains(key) || mayIncludeCollectionsOf(key);
+    }
+
+    boolean mayIncludeCollectionsOf(EntityKey key) {
+        return hasCleared || withCollections.contains(key);
     }
 
     /** Limits the warnings about this factory's entities. */
@@ -77,6 +83,7 @@ final class EntityWrites implements AutoCloseable {
             registry.appendListeners(EventType.PRE_COLLECTION_UPDATE, this::addOwner);
             registry.appendListeners(EventType.PRE_COLLECTION_REMOVE, this::addOwner);
             registry.appendListeners(EventType.PRE_COLLECTION_RECREATE, this::addOwner);
+            registry.appendListeners(EventType.FLUSH_ENTITY, this::addIfOneToOneHasChanged);
             // Spring also clears a session after its rollback.
             registry.appendListeners(
                     EventType.CLEAR,
@@ -89,6 +96,18 @@ final class EntityWrites implements AutoCloseable {
         private boolean beforeWrite(Object id, EntityPersister type) {
             record(writes -> writes.keys.add(new EntityKey(id, type)));
             return false;
+        }
+
+        /** Such a change writes only the other entity's row. */
+        private void addIfOneToOneHasChanged(FlushEntityEvent event) {
+            EntityEntry entry = event.getEntityEntry();
+            if (current.get() != null
+                    && entry.isExistsInDatabase()
+                    && PropertyChanges.changedOneToOnes(event.getEntity(), entry)
+                            .findAny()
+                            .isPresent()) {
+                record(writes -> writes.keys.add(entry.getEntityKey()));
+            }
         }
 
         private void addOwner(AbstractCollectionEvent event) {
@@ -110,7 +129,7 @@ final class EntityWrites implements AutoCloseable {
             if (current.get() != null && session != null && entity != null && Hibernate.isInitialized(entity)) {
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(Hibernate.unproxy(entity));
                 if (entry != null) {
-                    record(writes -> writes.keys.add(entry.getEntityKey()));
+                    record(writes -> writes.withCollections.add(entry.getEntityKey()));
                 }
             }
         }
