@@ -24,6 +24,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +171,47 @@ class OneObjectTest {
             assertThat(shop.effects()).contains("sold stamps");
             assertThatThrownBy(kit::locks).hasMessageContaining("closed");
             assertThat(shop.pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+        }
+    }
+
+    /** The usual waits for these three calls would add up to more than the deadline of the close. */
+    @Test
+    void close_refusesTheCommitsOfSlowCalls_alsoIfItsDeadlineIsUsedUp() throws Exception {
+        CountDownLatch running = new CountDownLatch(3);
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        Runnable outlastClose = () -> {
+            running.countDown();
+            closed.join();
+        };
+        ExecutorService callers = Executors.newCachedThreadPool();
+        try (Bookshop shop = new Bookshop(Database.H2)) {
+            Coordkit kit = Coordkit.on(shop.pool)
+                    .participant(STOCK, Bookshop.stock())
+                    .destination("mail", message -> outlastClose.run())
+                    .open();
+            kit.outbox().inTransaction(connection -> kit.outbox().send(connection, "mail", null, new byte[0]));
+            Future<?> order = callers.submit(() -> kit.tcc()
+                    .begin("order-1")
+                    .timeout(PATIENCE)
+                    .run(tx -> tx.call(STOCK, "atlas"), (connection, reserved) -> {
+                        note(connection, "ordered atlas");
+                        outlastClose.run();
+                    }));
+            Future<?> job = callers.submit(() -> kit.outbox().inTransaction(connection -> {
+                note(connection, "counted the books");
+                outlastClose.run();
+                return true;
+            }));
+            Patiently.await("all calls run", PATIENCE, () -> running.getCount() == 0);
+
+            kit.close();
+            closed.complete(true);
+
+            Patiently.await("the calls end", PATIENCE, () -> order.isDone() && job.isDone());
+            assertThat(shop.effects()).containsExactly("reserved atlas");
+        } finally {
+            closed.complete(true);
+            callers.shutdown();
         }
     }
 

@@ -6,12 +6,16 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Limits how long the parts of one service take to close, all together. Each part waits for its store, and during an
  * outage these waits would add up to more than a container's grace period.
+ *
+ * <p>The waits for the application's code end first, see {@link #graceLeft}. So a part has refused the commits of that
+ * code before a later part releases its locks.
  *
  * <p>A part that is late continues to close in the background. Nothing is lost if the process ends meanwhile, because
  * every part survives a crash. Only the time inside {@link #close} counts, so an application may close its own objects
@@ -25,6 +29,13 @@ public final class CloseDeadline {
     private static final Duration RESERVE = Duration.ofSeconds(3);
 
     private static final Duration SHARE_OF_RESERVE = Duration.ofMillis(300);
+
+    /** Ends before the reserve begins, so that a part can still tidy up in its store. */
+    private static final Duration LIMIT_FOR_CODE = Duration.ofSeconds(10);
+
+    /** By {@link System#nanoTime}. Only the threads that close a part have it, and they do nothing else. */
+    private static final ThreadLocal<@Nullable Long> END_OF_GRACE = new ThreadLocal<>();
+
     private static final Logger log = LoggerFactory.getLogger(CloseDeadline.class);
 
     private final Threads threads;
@@ -34,14 +45,25 @@ public final class CloseDeadline {
         this.threads = threads;
     }
 
+    /** Shortens a wait for the application's code, if this thread closes a part within a deadline. */
+    public static Duration graceLeft(Duration usual) {
+        Long end = END_OF_GRACE.get();
+        return end == null ? usual : Duration.ofNanos(Math.min(usual.toNanos(), Math.max(0, end - System.nanoTime())));
+    }
+
     /** Closes a part, and waits for that as long as the limit allows. */
     public void close(String part, Runnable close) {
         Duration left = LIMIT.minusNanos(usedNanos.get());
         Duration share = Collections.min(List.of(left, SHARE_OF_RESERVE));
         Duration wait = Collections.max(List.of(left.minus(RESERVE), share));
         long began = System.nanoTime();
+        long endOfGrace = began + LIMIT_FOR_CODE.toNanos() - usedNanos.get();
+        Runnable limited = () -> {
+            END_OF_GRACE.set(endOfGrace);
+            close.run();
+        };
         try {
-            if (!BoundedClose.run(threads, part, wait, WorkGate.asWorkOfThisThread(close))) {
+            if (!BoundedClose.run(threads, part, wait, WorkGate.asWorkOfThisThread(limited))) {
                 log.warn(
                         "Coordkit no longer waits for '{}' to close. Its store may be down, or your code may still"
                                 + " run. The process can end now. Another process or the next start continues"

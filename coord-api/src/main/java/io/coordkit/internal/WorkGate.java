@@ -175,7 +175,8 @@ public final class WorkGate {
     /** Runs each of the three phases for all gates. Work that makes this call itself is left alone. */
     public static void close(Collection<WorkGate> gates, Duration grace) {
         gates.forEach(WorkGate::takeNoNewWork);
-        Map<WorkGate, List<Pass>> late = awaitRunning(gates, grace).stream().collect(Collectors.groupingBy(Pass::gate));
+        Map<WorkGate, List<Pass>> late =
+                awaitRunning(gates, CloseDeadline.graceLeft(grace)).stream().collect(Collectors.groupingBy(Pass::gate));
         late.forEach((gate, expired) -> {
             gate.hasExpiredWork = true;
             expired.forEach(Pass::expire);

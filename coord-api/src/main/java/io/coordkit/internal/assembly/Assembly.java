@@ -223,7 +223,6 @@ public final class Assembly {
         deadline.close("server", server::close);
         close(List.of(PartKey.TWO_PHASE, PartKey.TCC));
         deadline.close("participants", participants::close);
-        WorkGate.close(WorkGate.of(participants.all()), Duration.ZERO); // the deadline may have cut their grace short
         opensNothing = true; // until here, a step may have opened any part, also a coordinator
         close(List.of(PartKey.TWO_PHASE, PartKey.TCC, PartKey.SAGAS, PartKey.OUTBOX));
         close(List.copyOf(slots.keySet()));

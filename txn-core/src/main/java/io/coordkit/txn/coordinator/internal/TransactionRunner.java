@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.CloseDeadline;
 import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCode;
@@ -259,7 +260,7 @@ final class TransactionRunner {
      * @return false if this was closed before
      */
     boolean close() {
-        if (!calls.close("the coordinator was closed", CLOSE_TIMEOUT)) {
+        if (!calls.close("the coordinator was closed", CloseDeadline.graceLeft(CLOSE_TIMEOUT))) {
             return false;
         }
         runtime.membership().stop();
