@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,6 +65,19 @@ class LateRoutingTest {
         }
     }
 
+    @Test
+    void routeToAnotherSchema_isRefused() {
+        String url = Server.POSTGRESQL.create();
+        south.setJdbcUrl(url + "&currentSchema=south");
+        try (Shop shop = shop(Stack.JDBC, Server.POSTGRESQL, url)) {
+            String other = shop.account();
+            new Cell(shop, Place.OWN_WRITES)
+                    .assertFails(
+                            "routes the DataSource",
+                            connection -> Tenancy.as("south", () -> shop.change(connection, other)));
+        }
+    }
+
     @DS("eu")
     @Participant(name = "stock")
     static class Stock {
@@ -78,15 +92,14 @@ class LateRoutingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"eu", "us"})
+    @ValueSource(strings = {"eu", "us", "schema"})
     void annotatedParticipant_startsOnlyIfItNamesTheDefaultDatabase(String primary) {
         DynamicRoutingDataSource router = new DynamicRoutingDataSource(List.of());
-        for (String key : List.of("eu", "us")) {
-            router.addDataSource(
-                    key,
-                    new DriverManagerDataSource(
-                            "jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0;DB_CLOSE_DELAY=-1"));
-        }
+        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0;DB_CLOSE_DELAY=-1";
+        router.addDataSource("eu", new DriverManagerDataSource(url));
+        router.addDataSource("us", new DriverManagerDataSource(url.replace("mem:", "mem:us")));
+        router.addDataSource(
+                "schema", new DriverManagerDataSource(url + ";INIT=CREATE SCHEMA IF NOT EXISTS US\\;SET SCHEMA US"));
         router.setPrimary(primary);
         try (var context = SmallApplication.with(Stock.class, "coordkit.tcc.log=app:database")) {
             context.registerBean(DataSource.class, () -> router);

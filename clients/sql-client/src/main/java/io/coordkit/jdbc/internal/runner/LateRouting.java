@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -21,9 +22,11 @@ import javax.sql.DataSource;
  */
 final class LateRouting {
     private static final String REFUSAL =
-            "This code routes the DataSource to another database, for example by @DS. But its"
+            "This code routes the DataSource to another database or schema, for example by @DS. But its"
                     + " transaction has already begun in the database with Coordkit's tables, so the statement would run there."
                     + " Use a participant with a DataSource and a transaction manager for that other database";
+
+    private static final Pattern SCHEMA = Pattern.compile("[?&]currentSchema=([^&,]*)");
 
     private final SqlClient client;
 
@@ -61,7 +64,8 @@ final class LateRouting {
             boolean fits = writes
                     ? SameDatabase.isSharedBy(own, connection)
                     : Objects.equals(own.connection().getCatalog(), connection.getCatalog());
-            if (!fits && !isReplica(own, connection)) {
+            if ((!fits && !isReplica(own, connection))
+                    || !schemaInUrl(own.connection()).equals(schemaInUrl(connection))) {
                 return false;
             }
         } catch (SQLException e) {
@@ -77,5 +81,14 @@ final class LateRouting {
         Dialect dialect = own.dialect();
         return Dialect.fits(dialect, other)
                 && (other.isReadOnly() || dialect.isReadOnly(new Statements(other, dialect)));
+    }
+
+    /** The session's own schema would not do, because a wrapper may have set that of a tenant. */
+    private static String schemaInUrl(Connection connection) throws SQLException {
+        return SCHEMA.matcher(String.valueOf(connection.getMetaData().getURL()))
+                .results()
+                .map(found -> found.group(1))
+                .findFirst()
+                .orElse("public");
     }
 }

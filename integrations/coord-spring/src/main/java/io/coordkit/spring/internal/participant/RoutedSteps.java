@@ -4,7 +4,6 @@ import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.spring.internal.DynamicDataSources;
 import io.coordkit.sql.JdbcUrl;
 import java.lang.reflect.Method;
-import java.sql.DatabaseMetaData;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -26,9 +25,10 @@ final class RoutedSteps {
         Optional<String> key = step.annotationValue(DynamicDataSources.ANNOTATION)
                 .filter(value -> !value.startsWith("#")); // an expression has a value only during a call
         if (key.isPresent() && leadsElsewhere(source, key.get())) {
-            throw step.mistake("has @DS(\"" + key.get() + "\"), but would write to the default database, because its"
-                    + " transaction begins first. Remove @DS. Define a DataSource and a transaction manager for that"
-                    + " database, use them in the steps, and set transactionManager of @Participant");
+            throw step.mistake(
+                    "has @DS(\"" + key.get() + "\"), but would write to the default database and schema, because its"
+                            + " transaction begins first. Remove @DS. Define a DataSource and a transaction manager for that"
+                            + " database, use them in the steps, and set transactionManager of @Participant");
         }
     }
 
@@ -48,6 +48,9 @@ final class RoutedSteps {
     }
 
     private static String address(DataSource source) throws MetaDataAccessException {
-        return JdbcUrl.place(JdbcUtils.extractDatabaseMetaData(source, DatabaseMetaData::getURL));
+        return JdbcUtils.extractDatabaseMetaData(
+                source,
+                database -> JdbcUrl.place(database.getURL()) + " "
+                        + database.getConnection().getSchema());
     }
 }
