@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
@@ -86,6 +87,15 @@ public interface ApplicationFramework {
      */
     default Suspension suspend(DataSource source) {
         return pause()::run;
+    }
+
+    /**
+     * Waits for own writes that cannot run on their caller's thread, and then updates what the caller has loaded.
+     *
+     * @param otherThread runs its argument, and waits for it for a limited time
+     */
+    default <T> T awaitOwnWrites(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
+        return otherThread.apply(ownWrites);
     }
 
     /** Runs a new transaction on the data source, so that the framework's data access joins it. */
@@ -184,6 +194,11 @@ public interface ApplicationFramework {
         /** Whether there is such a connection. Unlike {@link #connection}, this never borrows one. */
         default boolean holdsConnection() {
             return connection().isPresent();
+        }
+
+        /** Whether a session without a transaction may need a connection meanwhile, for example for a lazy relation. */
+        default boolean mayBorrow() {
+            return false;
         }
 
         /** Makes the sessions without a transaction return their connections to the pool. */

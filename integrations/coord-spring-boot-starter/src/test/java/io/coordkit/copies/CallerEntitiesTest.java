@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.Coordkit;
 import io.coordkit.sagas.SmallApplication;
 import io.coordkit.spring.Warnings;
 import io.coordkit.spring.internal.entities.CallerEntities;
@@ -238,6 +239,25 @@ class CallerEntitiesTest {
                     .hasStackTraceContaining("no paper");
             assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea1]");
         }
+    }
+
+    @Test
+    void ownWritesOnTheCoordinatorsThread_areNotUndoneEither() throws InterruptedException {
+        Thread caller = Thread.currentThread();
+        try (Coordkit kit = Coordkit.on(pool)
+                .set("coordkit.tcc.own-writes-as-caller", "false")
+                .open()) {
+            kit.tcc()
+                    .begin(UUID.randomUUID().toString())
+                    .timeout(Duration.ofMinutes(1))
+                    .run(tx -> "order", (connection, value) -> {
+                        assertThat(Thread.currentThread()).isNotEqualTo(caller);
+                        pay();
+                    })
+                    .orElseThrow();
+        }
+
+        assertThat(storedAfterReceipt()).startsWith("paid sent");
     }
 
     @Test

@@ -162,7 +162,7 @@ public final class ConnectionBorrower {
         return watchdog;
     }
 
-    Optional<PoolAccount> account() {
+    public Optional<PoolAccount> account() {
         return account;
     }
 

@@ -27,7 +27,7 @@ final class OuterTransactions implements AutoCloseable {
     static final boolean HAS_JTA =
             ClassUtils.isPresent("jakarta.transaction.TransactionManager", OuterTransactions.class.getClassLoader());
 
-    private static final boolean HAS_HIBERNATE = ManagedTransactions.isHibernatePresent();
+    static final boolean HAS_HIBERNATE = ManagedTransactions.isHibernatePresent();
 
     private final boolean isSynchronized = TransactionSynchronizationManager.isSynchronizationActive();
     private final List<TransactionSynchronization> callbacks =
@@ -112,6 +112,11 @@ final class OuterTransactions implements AutoCloseable {
                 return outer.resources.get(key) instanceof ConnectionHolder holder
                         ? Optional.of(holder)
                         : Optional.empty();
+            }
+
+            @Override
+            public boolean mayBorrow() {
+                return HAS_HIBERNATE && !outer.isActive && entities.stream().anyMatch(CallerEntities::mayBorrow);
             }
 
             @Override

@@ -3,10 +3,12 @@ package io.coordkit.spring.internal;
 import io.coordkit.StepHook;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.LogContext;
+import io.coordkit.spring.internal.entities.WaitingCaller;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
@@ -72,6 +74,13 @@ public class SpringFramework implements ApplicationFramework {
         return hasJdbc
                 ? OuterTransactions.suspendAll(source, managerOf(source))
                 : ApplicationFramework.super.suspend(source);
+    }
+
+    @Override
+    public <T> T awaitOwnWrites(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
+        return hasJdbc && OuterTransactions.HAS_HIBERNATE
+                ? WaitingCaller.await(ownWrites, otherThread)
+                : otherThread.apply(ownWrites);
     }
 
     @Override

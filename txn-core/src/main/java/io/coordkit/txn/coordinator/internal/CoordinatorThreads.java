@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
@@ -54,6 +55,7 @@ public final class CoordinatorThreads {
     private final ThreadPoolExecutor callThreads = factory.pool("coordkit-txn-call", Integer.MAX_VALUE);
 
     private final Map<String, ShortTaskQueue> calls = new ConcurrentHashMap<>();
+    private final ApplicationFramework framework = ApplicationFramework.onClassPath();
     private final WorkGate localWork = WorkGate.forCallers("The coordinator");
 
     /** @param logTimeout how long to wait for an answer of the transaction log */
@@ -91,8 +93,10 @@ public final class CoordinatorThreads {
      * adds {@code more} to the maximum wait.
      */
     <T> T askLocally(Supplier<T> question, Duration more) {
-        WorkGate.Pass pass = localWork.enter();
-        return ask(workThreads, () -> pass.run(question::get), logTimeout.plus(more));
+        return framework.awaitOwnWrites(question, watched -> {
+            WorkGate.Pass pass = localWork.enter();
+            return ask(workThreads, () -> pass.run(watched::get), logTimeout.plus(more));
+        });
     }
 
     /** As {@link #askLocally}, but on this thread. The request gets the maximum wait, and must keep to it. */

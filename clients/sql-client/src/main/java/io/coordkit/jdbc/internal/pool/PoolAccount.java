@@ -17,6 +17,7 @@ public final class PoolAccount implements PoolLoad {
     private static final List<WeakReference<PoolAccount>> ALL = new ArrayList<>();
 
     private final ConnectionBudget budget = new ConnectionBudget(this);
+    private final CallerTurns turns = new CallerTurns(() -> budget.limits().most());
 
     /** The connections that renewals keep although the pool is too small for {@link SpareConnections}. */
     private final AtomicInteger keptByRenewals = new AtomicInteger();
@@ -52,6 +53,10 @@ public final class PoolAccount implements PoolLoad {
 
     public ConnectionBudget budget() {
         return budget;
+    }
+
+    public CallerTurns turns() {
+        return turns;
     }
 
     public AtomicInteger keptByRenewals() {

@@ -10,6 +10,7 @@ import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.pool.DriverConnection;
+import io.coordkit.jdbc.internal.pool.PoolAccount;
 import io.coordkit.jdbc.internal.pool.RawConnection;
 import io.coordkit.jdbc.internal.timeout.CallerDeadline;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
@@ -71,7 +72,12 @@ public final class CallerConnections {
     /** Runs the call under its {@link CallerDeadline}. */
     public <T> T inTime(Supplier<T> call) {
         relievePool();
-        return connections.watchdog().until(deadline, call);
+        Optional<PoolAccount> pool = connections.account().filter(any -> caller.mayBorrow());
+        return connections
+                .watchdog()
+                .until(
+                        deadline,
+                        pool.isEmpty() ? call : () -> pool.get().turns().run(caller::returnIdleConnections, call));
     }
 
     public boolean isOverdue() {

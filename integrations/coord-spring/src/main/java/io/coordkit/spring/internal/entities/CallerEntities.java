@@ -51,6 +51,16 @@ public final class CallerEntities {
         return all;
     }
 
+    /** Also notes the writes of the current thread, until the result is run. Any thread may call this. */
+    Runnable watchThisThread() {
+        return writes.includeThisThread();
+    }
+
+    /** Whether the session would need a connection of the pool to load a lazy relation. */
+    public boolean mayBorrow() {
+        return !session.isTransactionInProgress() && session.getStatistics().getEntityCount() > 0;
+    }
+
     private void keepChanged() {
         EntityCopy.allOf(session).stream().filter(CallerEntities::mayBeChanged).forEach(copy -> kept.add(copy.entity));
     }
@@ -125,8 +135,8 @@ public final class CallerEntities {
                         + " them can undo the own writes. Save them before run, or load and change them in the own writes");
         warn(
                 unstored,
-                "Own writes have changed the caller's entities of {}, but have not stored them. These changes are"
-                        + " discarded. Load the entities inside the own writes");
+                "Own writes have changed the caller's entities of {}, but have not stored them. They are read again,"
+                        + " so unsaved changes are lost. Load the entities inside the own writes");
         return outdated;
     }
 

@@ -2,9 +2,9 @@ package io.coordkit.spring.internal.entities;
 
 import io.coordkit.internal.logging.Throttle;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
@@ -24,19 +24,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records which entities the current thread writes, in any session of one factory. Hibernate does not know the rows of
  * a bulk update. But code that needs its result refreshes the entity or clears the session, so these calls count as
- * writes too. Not thread-safe.
+ * writes too. Thread-safe, but the creating thread closes it.
  */
 final class EntityWrites implements AutoCloseable {
     private final Listener listener;
     private final @Nullable EntityWrites outer;
-    private final Set<EntityKey> keys = new HashSet<>();
-    private final Set<EntityKey> withCollections = new HashSet<>();
-    private boolean hasCleared;
+    private final Set<EntityKey> keys = ConcurrentHashMap.newKeySet();
+    private final Set<EntityKey> withCollections = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasCleared;
 
     EntityWrites(SessionFactoryImplementor factory) {
         listener = Listener.of(factory.getEventEngine().getListenerRegistry());
         outer = listener.current.get();
         listener.current.set(this);
+    }
+
+    /** Also records the writes of a thread of the coordinator, until the result is run. */
+    Runnable includeThisThread() {
+        listener.current.set(this);
+        return listener.current::remove;
     }
 
     boolean mayInclude(EntityKey key) {
@@ -85,10 +91,11 @@ final class EntityWrites implements AutoCloseable {
             registry.appendListeners(EventType.PRE_COLLECTION_RECREATE, this::addOwner);
             registry.appendListeners(EventType.FLUSH_ENTITY, this::addIfOneToOneHasChanged);
             // Spring also clears a session after its rollback.
-            registry.appendListeners(
-                    EventType.CLEAR,
-                    event -> record(
-                            writes -> writes.hasCleared |= event.getSession().isTransactionInProgress()));
+            registry.appendListeners(EventType.CLEAR, event -> {
+                if (event.getSession().isTransactionInProgress()) {
+                    record(writes -> writes.hasCleared = true);
+                }
+            });
             return this;
         }
 

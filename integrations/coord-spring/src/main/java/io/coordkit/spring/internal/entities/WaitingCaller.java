@@ -1,0 +1,33 @@
+package io.coordkit.spring.internal.entities;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Updates the {@link CallerEntities} after own writes on another thread. Needs Hibernate and {@code spring-orm}. */
+public final class WaitingCaller {
+    private WaitingCaller() {}
+
+    /** Passes the own writes to {@code otherThread}, which runs them and waits for a limited time. */
+    public static <T> T await(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
+        List<CallerEntities> sessions = CallerEntities.watch(
+                TransactionSynchronizationManager.getResourceMap().values());
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        try {
+            return otherThread.apply(() -> {
+                List<Runnable> stops =
+                        sessions.stream().map(CallerEntities::watchThisThread).toList();
+                try {
+                    return ownWrites.get();
+                } finally {
+                    stops.forEach(Runnable::run);
+                    hasEnded.set(true);
+                }
+            });
+        } finally {
+            sessions.forEach(each -> each.update(hasEnded.get()));
+        }
+    }
+}
