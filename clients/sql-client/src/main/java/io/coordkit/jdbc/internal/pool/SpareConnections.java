@@ -45,7 +45,7 @@ public final class SpareConnections {
         }
     }
 
-    /** @param release ends this use of the spare connection; call it once */
+    /** One use of a spare connection. Call {@code release} once, to end it. */
     public record Share(SpareConnection spare, Runnable release) {}
 
     /** Starts to use a spare connection of the pool. Empty if the pool is too small for another one. */

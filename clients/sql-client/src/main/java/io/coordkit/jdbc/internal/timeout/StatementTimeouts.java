@@ -27,7 +27,7 @@ public record StatementTimeouts(Duration answer, boolean isFirm) {
         return new StatementTimeouts(answer, true);
     }
 
-    /** @param ofSource the data source's limit in milliseconds; 0 if it has none */
+    /** Returns the limit in milliseconds, given that of the data source, which is 0 if there is none. */
     public int millis(int ofSource) {
         int own = Math.toIntExact(answer.toMillis());
         return ofSource == 0 || (isFirm && own < ofSource) ? own : ofSource;
