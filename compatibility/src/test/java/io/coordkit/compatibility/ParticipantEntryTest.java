@@ -60,6 +60,7 @@ import org.slf4j.MDC;
 /** Participants of TCC, sagas and XA treat the application's code alike. */
 @ParameterizedClass
 @EnumSource(ParticipantEntryTest.Kind.class)
+@SuppressWarnings("NullAway.Init") // JUnit sets the kind, and each test opens its participant
 class ParticipantEntryTest {
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
     private static final Payload BOOK = Payload.of("atlas".getBytes(UTF_8));

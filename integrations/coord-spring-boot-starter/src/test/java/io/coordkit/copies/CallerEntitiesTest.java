@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +51,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class CallerEntitiesTest {
     private static AnnotationConfigApplicationContext application;
 
-    private final EntityManagerFactory factory = application.getBean(EntityManagerFactory.class);
-    private final HikariDataSource pool = application.getBean(HikariDataSource.class);
+    private final EntityManagerFactory factory = bean(EntityManagerFactory.class);
+    private final HikariDataSource pool = bean(HikariDataSource.class);
     private final EntityManager request = factory.createEntityManager();
     private final EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
     private final Warnings warnings = new Warnings(CallerEntities.class.getName());
@@ -106,6 +107,10 @@ class CallerEntitiesTest {
         TransactionSynchronizationManager.unbindResource(factory);
         request.close();
         warnings.close();
+    }
+
+    private static <T> T bean(Class<T> type) {
+        return application.getBean(type);
     }
 
     private void loadNewOrder() {
@@ -283,9 +288,10 @@ class CallerEntitiesTest {
         assertThat(storedAfterReceipt()).startsWith("paid sent");
         assertThat(warnings.texts()).isEmpty();
 
-        (isJson ? order.json : order.converted).text = "unsaved";
+        Objects.requireNonNull(isJson ? order.json : order.converted).text = "unsaved";
         ownWrites(this::pay);
-        assertThat((isJson ? order.json : order.converted).text).isEqualTo("unsaved");
+        assertThat(Objects.requireNonNull(isJson ? order.json : order.converted).text)
+                .isEqualTo("unsaved");
     }
 
     @Test

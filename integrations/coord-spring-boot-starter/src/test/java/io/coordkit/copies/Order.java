@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
+import org.jspecify.annotations.Nullable;
 
 /** Has no version, so an outdated copy overwrites its row. An outdated line fails instead. */
 @Entity(name = "orders")
@@ -37,12 +38,15 @@ class Order {
     List<Line> lines = new ArrayList<>();
 
     @OneToOne(mappedBy = "order", cascade = CascadeType.ALL, orphanRemoval = true)
+    @Nullable
     Invoice invoice;
 
     @Convert(converter = NoteAsText.class)
+    @Nullable
     Note converted;
 
     @JdbcTypeCode(SqlTypes.JSON)
+    @Nullable
     JsonNote json;
 
     /** Has no {@code equals}, so Hibernate sees a change at every flush. */
@@ -54,12 +58,12 @@ class Order {
 
     static class NoteAsText implements AttributeConverter<Note, String> {
         @Override
-        public String convertToDatabaseColumn(Note note) {
+        public @Nullable String convertToDatabaseColumn(Note note) {
             return note == null ? null : note.text;
         }
 
         @Override
-        public Note convertToEntityAttribute(String text) {
+        public @Nullable Note convertToEntityAttribute(String text) {
             Note note = new Note();
             note.text = text;
             return text == null ? null : note;

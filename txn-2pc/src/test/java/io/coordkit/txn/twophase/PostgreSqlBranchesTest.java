@@ -19,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.sql.Array;
 import java.sql.PreparedStatement;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jdbi.v3.core.Jdbi;
@@ -202,7 +203,7 @@ class PostgreSqlBranchesTest {
         call(participant, "one", Operation.CONFIRM);
 
         assertThat(shop.items()).containsExactly("a", "b");
-        assertThat((String[]) kept.get().getArray()).containsExactly("a", "b");
+        assertThat((String[]) Objects.requireNonNull(kept.get()).getArray()).containsExactly("a", "b");
         assertThat(kept.get()).hasToString("{\"a\",\"b\"}");
         assertThatThrownBy(kept.get()::getResultSet).hasMessageContaining("body has returned");
     }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -93,7 +94,8 @@ class SnowflakeProcessesTest {
             IdAudit zombie = new IdAudit();
             readAll(zombie, List.of(output));
             assertThat(zombie.workers()).hasSizeGreaterThan(1);
-            assertThat(zombie.workers().get(given.worker()).latest())
+            assertThat(Objects.requireNonNull(zombie.workers().get(given.worker()))
+                            .latest())
                     .as("no id with the lost number is after its reserved time")
                     .isBeforeOrEqualTo(given.record().reservedUntil());
         }
