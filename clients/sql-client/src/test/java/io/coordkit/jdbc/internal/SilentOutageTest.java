@@ -2,10 +2,12 @@ package io.coordkit.jdbc.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.jdbc.internal.source.OwnPool;
 import io.coordkit.jdbc.internal.source.UrlSource;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.TcpProxy;
@@ -14,6 +16,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +70,25 @@ class SilentOutageTest {
             network.cut();
 
             assertThatThrownBy(source::getConnection).isInstanceOf(SQLException.class);
+        }
+    }
+
+    @Test
+    void loginsThatBecomeSlowForGood_succeedAgain() throws SQLException {
+        SqlServer server = Servers.shared().mariaDb();
+        try (TcpProxy network = TcpProxy.to(server.port())) {
+            UrlSource source = source(server, network);
+            source.getConnection().close(); // loads the driver, which takes long
+            source.getConnection().close();
+            Executor later = CompletableFuture.delayedExecutor(2_600, TimeUnit.MILLISECONDS);
+
+            Patiently.await("a slow login succeeds", Duration.ofSeconds(30), () -> {
+                network.cut();
+                CompletableFuture<Void> greeting = CompletableFuture.runAsync(network::mend, later);
+                Throwable failure = catchThrowable(() -> source.getConnection().close());
+                greeting.join();
+                return failure == null;
+            });
         }
     }
 }

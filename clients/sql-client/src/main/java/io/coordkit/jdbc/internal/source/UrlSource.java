@@ -87,10 +87,7 @@ public final class UrlSource implements OwnSource {
         Map<String, String> limits = new HashMap<>(JdbcUrl.limits(url, connect, limit));
         limits.keySet().removeIf(properties::containsKey);
         properties.putAll(limits);
-        long began = System.nanoTime();
-        Connection connection = DriverManager.getConnection(url, properties);
-        Duration ample = connect.plusNanos(System.nanoTime() - began).multipliedBy(2);
-        loginAnswer = ample.compareTo(answer) < 0 ? ample : answer;
+        Connection connection = connectAndAdaptLimit(properties, limit);
         if (limits.containsKey("socketTimeout") && !limit.equals(answer)) {
             try {
                 connection.setNetworkTimeout(Runnable::run, Math.toIntExact(answer.toMillis()));
@@ -100,6 +97,25 @@ public final class UrlSource implements OwnSource {
             }
         }
         return connection;
+    }
+
+    /** The limit also grows after a login has used it up. Otherwise a server that has become slow stays out of reach. */
+    private Connection connectAndAdaptLimit(Properties properties, Duration limit) throws SQLException {
+        long began = System.nanoTime();
+        try {
+            Connection connection = DriverManager.getConnection(url, properties);
+            limitLoginsTo(connect.plusNanos(System.nanoTime() - began).multipliedBy(2));
+            return connection;
+        } catch (SQLException e) {
+            if (System.nanoTime() - began >= limit.toNanos()) {
+                limitLoginsTo(limit.plus(connect));
+            }
+            throw e;
+        }
+    }
+
+    private void limitLoginsTo(Duration limit) {
+        loginAnswer = limit.compareTo(answer) < 0 ? limit : answer;
     }
 
     @Override
