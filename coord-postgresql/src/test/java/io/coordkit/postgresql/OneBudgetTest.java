@@ -9,6 +9,7 @@ import static io.coordkit.postgresql.PooledShop.execute;
 import static io.coordkit.postgresql.PooledShop.order;
 import static io.coordkit.postgresql.PooledShop.trying;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
@@ -25,6 +26,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +165,28 @@ class OneBudgetTest {
                 assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(PATIENCE));
                 kit.awaitIdle(PATIENCE);
                 assertThat(shop.notes()).isEqualTo(30);
+            }
+        }
+    }
+
+    @Test
+    void stepWithTheOnlyPermit_canWaitForAnotherSaga() throws Exception {
+        try (PooledShop shop = new PooledShop(2)) {
+            CoordkitSetup setup = Coordkit.on(shop.pool);
+            CompletableFuture<Boolean> childHasEnded = new CompletableFuture<>();
+            Saga<String> parent = saga(
+                    "parent",
+                    connection -> assertThatCode(() -> childHasEnded.complete(setup.kit()
+                                    .sagas()
+                                    .start(PICK, "child", "book")
+                                    .await(Duration.ofSeconds(20))
+                                    .state()
+                                    .isFinished()))
+                            .doesNotThrowAnyException());
+            try (Coordkit kit = setup.saga(parent).saga(PICK).open()) {
+                start(kit, parent, 1);
+
+                assertThat(childHasEnded.get()).isTrue();
             }
         }
     }

@@ -24,6 +24,9 @@ public final class BudgetPermit implements AutoCloseable {
     /** Whether it has got that connection, so that the pool counts it. Needs no lock. */
     volatile boolean isConnected;
 
+    /** Whether the call waits for the end of a saga. Needs no lock. */
+    volatile boolean awaitsSaga;
+
     boolean isBeyondLimit;
     long since;
 
@@ -100,6 +103,14 @@ public final class BudgetPermit implements AutoCloseable {
         BudgetPermit permit = CURRENT.get();
         if (permit != null && permit.isHolding) {
             permit.isConnected = true;
+        }
+    }
+
+    /** Notes whether this thread's call waits for a saga, whose steps need permits but are not {@link Nesting nested}. */
+    public static void awaitsSaga(boolean waits) {
+        BudgetPermit permit = CURRENT.get();
+        if (permit != null) {
+            permit.awaitsSaga = waits;
         }
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two calls may pass these limits, and then prefer the spare connection. One is a {@link Nesting nested} call, if no
  * other of its depth runs: the calls that have the permits may all be waiting for it. The other is one step of a further
- * kind, while all running steps are stalled.
+ * kind, while all running steps are stalled, or while the call with the only permit waits for a saga.
  */
 public final class ConnectionBudget {
     /** Grants every permit at once: for a pool of unknown size, and for a number of threads that the user has set. */
@@ -145,7 +145,9 @@ public final class ConnectionBudget {
         if (ofKind > 0) {
             return used < (isNested ? limits.most() : limits.usual()) && ofKind < limits.perKind();
         }
-        return used < limits.most() || mayPassStalled(permit);
+        return used < limits.most()
+                || mayPassStalled(permit)
+                || (used == 1 && running.stream().anyMatch(each -> each.awaitsSaga));
     }
 
     /** Without a spare connection, the step would take the one that a nested call of the stalled steps may need. */

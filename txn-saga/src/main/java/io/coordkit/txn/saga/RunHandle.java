@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.saga.SagaRun;
@@ -60,6 +61,7 @@ record RunHandle(
         long end = System.nanoTime() + (maxWait.compareTo(LONGEST_WAIT) < 0 ? maxWait : LONGEST_WAIT).toNanos();
         Semaphore stopped = new Semaphore(0);
         engine.reports.addWaiter(run, stopped);
+        BudgetPermit.awaitsSaga(true);
         try {
             for (int polls = 1; ; polls++) {
                 Optional<SagaRow> here = polls == 1 && !maxWait.isZero() ? known() : Optional.empty();
@@ -72,6 +74,7 @@ record RunHandle(
                 var unused = stopped.tryAcquire(Math.min(left, pause.toNanos()), TimeUnit.NANOSECONDS);
             }
         } finally {
+            BudgetPermit.awaitsSaga(false);
             engine.reports.removeWaiter(run, stopped);
         }
     }
