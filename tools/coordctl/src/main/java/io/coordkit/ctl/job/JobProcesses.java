@@ -41,8 +41,9 @@ final class JobProcesses implements AutoCloseable {
         this.command = command;
         this.guard = guard;
         this.hasSession = hasSession;
+        // The job is unguarded until here. A first stream or concatenation would take the JVM many milliseconds.
+        send(String.join(" ", Long.toString(command.pid()), hasSession ? Long.toString(-command.pid()) : ""));
         running.add(command.toHandle());
-        tellGuard();
     }
 
     /** Starts the command with the streams and the environment of this process, and with further variables. */
@@ -129,8 +130,13 @@ final class JobProcesses implements AutoCloseable {
     private void tellGuard() {
         String group = hasSession && !running.isEmpty() ? "-" + command.pid() + " " : "";
         String ids = running.stream().map(process -> "" + process.pid()).collect(Collectors.joining(" "));
+        send(group + ids);
+    }
+
+    private void send(String ids) {
         try {
-            guard.write((group + ids + "\n").getBytes(ISO_8859_1));
+            guard.write(ids.getBytes(ISO_8859_1));
+            guard.write('\n');
             guard.flush();
         } catch (IOException e) {
             LoggerFactory.getLogger(JobProcesses.class).debug("The guard has ended", e);
