@@ -2,6 +2,7 @@ package io.coordkit.txn.internal;
 
 import io.coordkit.txn.PayloadReader;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * A reader that can tell whether its type holds the value that was sent. Its {@link #read} does not check that, because
@@ -17,4 +18,16 @@ public interface ExactReader<T> extends PayloadReader<T> {
 
     /** Whether the type has every property that the bytes have. Reading ignores the others. */
     boolean hasAllProperties(byte[] bytes) throws IOException;
+
+    /** Whether the bytes can be read exactly, and have the properties that the type writes, and no others. */
+    boolean hasSameProperties(byte[] bytes) throws IOException;
+
+    /**
+     * Finds a primitive property that the bytes lack, provided that they also have data in an unknown property. The writer
+     * has then probably renamed the property, and it would be read as 0 or false. Either fact alone is usual when a
+     * class grows or shrinks.
+     *
+     * @return the name of the primitive property
+     */
+    Optional<String> renamedProperty(byte[] bytes) throws IOException;
 }

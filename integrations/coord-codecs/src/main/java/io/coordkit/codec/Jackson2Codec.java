@@ -28,6 +28,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
+import java.time.ZonedDateTime;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,10 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         mapper = original.copy()
                 .setPolymorphicTypeValidator(new NoClassIds())
                 .registerModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()));
+        if (!original.getDeserializationConfig().hasExplicitTimeZone()) {
+            var times = mapper.configOverride(ZonedDateTime.class);
+            times.setFormat(keepingOffsets(times.getFormat()));
+        }
         JavaType javaType = mapper.constructType(type);
         reader = configured(mapper.reader()).forType(javaType);
         // Few types need this reader, so it examines its type only at the first use.

@@ -2,6 +2,7 @@ package io.coordkit.codec;
 
 import java.io.StringWriter;
 import java.lang.reflect.Type;
+import java.time.ZonedDateTime;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,11 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
                 original.deserializationConfig().getDefaultTyper(null) != null);
         mapper = original.rebuild()
                 .polymorphicTypeValidator(new NoClassIds())
+                .withConfigOverride(ZonedDateTime.class, times -> {
+                    if (!original.deserializationConfig().hasExplicitTimeZone()) {
+                        times.setFormat(keepingOffsets(times.getFormat()));
+                    }
+                })
                 .addModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()))
                 .build();
         JavaType javaType = mapper.constructType(type);

@@ -1,5 +1,6 @@
 package io.coordkit.codec;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.StrictReader;
@@ -29,6 +30,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     private final Type rootType;
     private final String typeName;
     private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
+    private final Set<String> lostZones = ConcurrentHashMap.newKeySet();
 
     /** The classes that the mapper reads property by property, and whether it can create them. */
     final Map<Class<?>, Boolean> beans = new ConcurrentHashMap<>();
@@ -145,6 +147,28 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     }
 
     @Override
+    public final boolean hasSameProperties(byte[] bytes) throws IOException {
+        return JsonTokens.names(print(readExactly(bytes), true)).equals(JsonTokens.names(UTF_8.read(bytes)));
+    }
+
+    @Override
+    public final Optional<String> renamedProperty(byte[] bytes) throws IOException {
+        String given = UTF_8.read(bytes);
+        T value = read(given, false);
+        try {
+            String written = SortedJson.of(print(value, true));
+            if (written.equals(given)) {
+                return Optional.empty();
+            }
+            Set<String> names = declaredNames();
+            names.removeAll(StrictJson.computedNames(this));
+            return RenamedProperties.find(tree(given), tree(written), names);
+        } catch (IOException | RuntimeException e) { // a receiver need not be able to write its class
+            return Optional.empty();
+        }
+    }
+
+    @Override
     public final String format() {
         return TypeDescription.of(this, rootType);
     }
@@ -209,6 +233,18 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         }
     }
 
+    /** Does not refuse, because most applications need only the instant. */
+    final void warnOfLostZone(String property) {
+        if (lostZones.add(property)) {
+            log.warn(
+                    "The codec for {} keeps the instant of {}, but not its time zone. Its local date and hour may change."
+                            + " If you compute with them, use the codec's default mapper, or send the zone in another"
+                            + " property",
+                    typeName,
+                    property);
+        }
+    }
+
     /** Names only declared properties, because the keys of maps are data. */
     private String where(Stream<String> path) {
         String names = path.filter(declaredNames()::contains).collect(Collectors.joining("."));
@@ -238,6 +274,18 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         } catch (IOException | RuntimeException e) {
             return "";
         }
+    }
+
+    /**
+     * Returns the format of {@code ZonedDateTime} for a mapper without a time zone of its own. Such a mapper writes the
+     * offset, but would read every time in UTC. "9:00 on the day before" would then be another instant.
+     *
+     * @param chosen what the application has set for this type, which comes first
+     */
+    static JsonFormat.Value keepingOffsets(JsonFormat.@Nullable Value chosen) {
+        return JsonFormat.Value.empty()
+                .withoutFeature(JsonFormat.Feature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .withOverrides(chosen);
     }
 
     static void checkMapper(String format, boolean defaultTyping) {

@@ -2,6 +2,7 @@ package io.coordkit.codec;
 
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
@@ -32,6 +33,9 @@ final class RoundTrip {
 
     /** The innermost field that differs. */
     private @Nullable DataField changed;
+
+    /** The field that was entered last. */
+    private @Nullable DataField current;
 
     private RoundTrip(JsonCodec<?> codec) {
         this.codec = codec;
@@ -87,6 +91,7 @@ final class RoundTrip {
                 fillCaches(read);
                 hasFilledCaches = true;
             }
+            current = field;
             boolean isOfLostSubclass = !field.field().getDeclaringClass().isInstance(read);
             if (isOfLostSubclass ? !field.isUnset(sent) : !same(field.get(sent), field.get(read))) {
                 changed = changed == null ? field : changed;
@@ -156,6 +161,9 @@ final class RoundTrip {
         }
         Instant time = instant(sent);
         if (time != null && time.equals(instant(read))) {
+            if (!zone(sent).equals(zone(read))) {
+                codec.warnOfLostZone(Objects.toString(current, "its content"));
+            }
             return true;
         }
         // Jackson writes only the milliseconds of a java.sql.Timestamp, and two constants may have one name.
@@ -179,6 +187,10 @@ final class RoundTrip {
         return value instanceof OffsetDateTime || value instanceof ZonedDateTime
                 ? Instant.from((TemporalAccessor) value)
                 : null;
+    }
+
+    private static ZoneId zone(Object time) {
+        return ZoneId.from((TemporalAccessor) time).normalized();
     }
 
     private static Set<Class<?>> classes(Collection<?> elements) {

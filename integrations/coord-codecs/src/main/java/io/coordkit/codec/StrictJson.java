@@ -129,7 +129,7 @@ record StrictJson(Set<String> declared, Set<String> computed, boolean comparesVa
         }
     }
 
-    private static boolean isEmpty(@Nullable Object value) {
+    static boolean isEmpty(@Nullable Object value) {
         return value == null
                 || List.of("", false, List.of(), Map.of()).contains(value)
                 || (value instanceof Number && isSame(value, 0));

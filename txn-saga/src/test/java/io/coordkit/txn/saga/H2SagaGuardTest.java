@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -145,6 +146,16 @@ class H2SagaGuardTest extends GuardCases {
         @Override
         public String readExactly(byte[] bytes) throws IOException {
             throw new IOException("it would change");
+        }
+
+        @Override
+        public boolean hasSameProperties(byte[] bytes) {
+            return true;
+        }
+
+        @Override
+        public Optional<String> renamedProperty(byte[] bytes) {
+            return Optional.empty();
         }
 
         @Override

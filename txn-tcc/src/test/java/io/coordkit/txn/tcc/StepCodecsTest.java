@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -132,6 +133,16 @@ class StepCodecsTest {
         @Override
         public String readExactly(byte[] bytes) throws IOException {
             throw new IOException("it would change");
+        }
+
+        @Override
+        public boolean hasSameProperties(byte[] bytes) {
+            return true;
+        }
+
+        @Override
+        public Optional<String> renamedProperty(byte[] bytes) {
+            return Optional.empty();
         }
 
         @Override

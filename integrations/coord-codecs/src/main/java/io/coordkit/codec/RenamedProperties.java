@@ -1,0 +1,61 @@
+package io.coordkit.codec;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for the two traces of a renamed property: data that the reader has ignored, and a 0 or false that nobody has
+ * sent. It compares the given JSON with what the codec writes for the object that it has read from it. Both are trees of
+ * maps and lists. Not thread-safe.
+ */
+final class RenamedProperties {
+    private final List<Object> defaulted = new ArrayList<>();
+    private boolean hasIgnoredData;
+
+    private RenamedProperties() {}
+
+    /**
+     * Returns the name of the first property that has got its default, if the reader has also ignored data.
+     *
+     * @param settable the declared properties that are not computed
+     */
+    static Optional<String> find(@Nullable Object given, @Nullable Object written, Set<String> settable) {
+        RenamedProperties traces = new RenamedProperties();
+        traces.compare(given, written);
+        return traces.defaulted.stream()
+                .map(String::valueOf)
+                .filter(name -> traces.hasIgnoredData && settable.contains(name))
+                .findFirst();
+    }
+
+    private void compare(@Nullable Object given, @Nullable Object written) {
+        if (given instanceof Map<?, ?> members && written instanceof Map<?, ?> kept) {
+            compareObjects(members, kept);
+        } else if (given instanceof List<?> elements && written instanceof List<?> kept) {
+            for (int index = 0; index < Math.min(elements.size(), kept.size()); index++) {
+                compare(elements.get(index), kept.get(index));
+            }
+        }
+    }
+
+    private void compareObjects(Map<?, ?> given, Map<?, ?> written) {
+        List<Object> underOtherNames = new ArrayList<>();
+        written.forEach((name, value) -> {
+            if (given.containsKey(name)) {
+                compare(given.get(name), value);
+            } else if (!StrictJson.isEmpty(value)) {
+                underOtherNames.add(value); // for example through @JsonAlias
+            } else if (value instanceof Number || value instanceof Boolean) {
+                defaulted.add(name);
+            }
+        });
+        hasIgnoredData |= given.entrySet().stream()
+                .filter(member -> !written.containsKey(member.getKey()))
+                .map(Map.Entry::getValue)
+                .anyMatch(value -> !StrictJson.isEmpty(value) && !underOtherNames.contains(value));
+    }
+}

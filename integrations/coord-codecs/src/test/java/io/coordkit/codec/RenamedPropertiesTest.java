@@ -1,0 +1,45 @@
+package io.coordkit.codec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import io.coordkit.txn.internal.ExactReader;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A renamed primitive property is found, and a class that has only grown or shrunk is not taken for one. */
+class RenamedPropertiesTest {
+    record Fee(int rate) {}
+
+    record Payment(String id, @JsonAlias("price") long cents, List<Fee> fees, Map<String, Integer> counts) {
+        public boolean isFree() {
+            return id == null;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"id":"a","amount":1900}                     | cents
+            {"id":"a","money":{"cents":1900}}            | cents
+            {"id":"a","cents":5,"fees":[{"cents":3}]}    | rate
+            {"id":"a","cents":5,"coupon":"x"}            | ''
+            {"id":"a"}                                   | ''
+            {"id":"a","amount":0,"coupon":null}          | ''
+            {"id":"a","cents":0,"coupon":"x"}            | ''
+            {"id":"a","price":5,"fees":[{}]}             | ''
+            {"id":"a","counts":{"amount":7}}             | ''
+            {"key":"a","cents":5}                        | ''
+            """)
+    void renamedProperty(String json, String expected) throws IOException {
+        for (Jackson jackson : Jackson.values()) {
+            ExactReader<?> codec = (ExactReader<?>) jackson.codec(Payment.class);
+            assertThat(codec.renamedProperty(json.getBytes(UTF_8)).orElse(""))
+                    .as("Jackson %s", jackson)
+                    .isEqualTo(expected);
+        }
+    }
+}
