@@ -31,7 +31,7 @@ class SnapshotIsolationTest {
             .step(SagaStep.<String, String>signal(PAID, Duration.ofHours(1), (step, text, paid) -> {}));
 
     @ParameterizedTest
-    @ValueSource(strings = {"inbox", "outbox", "sagas", "signal", "fence"})
+    @ValueSource(strings = {"inbox", "outbox", "sagas", "signal", "cancel", "fence"})
     void aConflictInTheCallersTransaction_hasTheStandardState_andRemediesThatWork(String part) throws Exception {
         try (Bookshop shop = new Bookshop(Database.MARIADB);
                 Coordkit kit = Coordkit.on(shop.pool).saga(SAGA).saga(WAITING).open()) {
@@ -61,6 +61,9 @@ class SnapshotIsolationTest {
             case "outbox" -> (connection, id) -> outbox.send(connection, "mail", id, Codec.text(), "text");
             case "sagas" -> (connection, id) -> kit.sagas().start(connection, SAGA, id, "text");
             case "signal" -> (connection, id) -> kit.sagas().signal(connection, "waiting-" + id, PAID, "text");
+            case "cancel" ->
+                (connection, id) ->
+                        kit.sagas().find("waiting-" + id).orElseThrow().cancel(connection, "moved");
             default -> {
                 Shop.execute(shop.pool, "CREATE TABLE stock (id INT PRIMARY KEY, fence_era INT, fence_token BIGINT)");
                 Shop.execute(shop.pool, "INSERT INTO stock VALUES (1, 0, 0)");
@@ -79,6 +82,7 @@ class SnapshotIsolationTest {
             throws Exception {
         String id = UUID.randomUUID().toString();
         kit.sagas().start(WAITING, "waiting-" + id, "text");
+        kit.awaitIdle(Duration.ofMinutes(1));
         try (Connection first = DriverManager.getConnection(shop.pool.getJdbcUrl());
                 Connection second = DriverManager.getConnection(shop.pool.getJdbcUrl())) {
             for (Connection each : List.of(first, second)) {

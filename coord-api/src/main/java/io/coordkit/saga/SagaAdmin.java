@@ -107,7 +107,7 @@ public interface SagaAdmin extends AutoCloseable {
      * the value is refused then, the saga needs attention.
      *
      * @param value the value in the format that the signal's codec writes. The application may still send the same
-     *     signal later. With an equal value, that counts as a repeat. With another value, the application gets an
+     *     signal later. With the same identity, that counts as a repeat. Otherwise the application gets an
      *     exception, because Coordkit cannot tell whether both mean the same event
      * @throws IllegalArgumentException if the value is refused, or larger than {@link SagaSignal#MAX_BYTES}
      * @throws IllegalStateException unless the saga waits for a signal

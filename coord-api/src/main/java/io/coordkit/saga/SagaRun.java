@@ -1,5 +1,7 @@
 package io.coordkit.saga;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -38,7 +40,8 @@ public interface SagaRun {
     <R> Optional<R> result(SagaStep<?, R> step);
 
     /**
-     * Aborts the saga, unless it has reached a step that cannot be undone. Does not wait for the compensations.
+     * Aborts the saga, unless it has reached a step that cannot be undone. Does not wait for the compensations. The
+     * cancellation commits at once, and stays even if the caller's transaction rolls back.
      *
      * <p>This method usually does not wait for a running step. It does wait if a local step has locked the saga's row,
      * until that step's transaction ends. A local step locks the row in two cases: its process has taken the saga over
@@ -49,6 +52,37 @@ public interface SagaRun {
      * @return true if the saga has aborted, by this call or earlier; false if it is too late
      */
     boolean cancel(String reason);
+
+    /**
+     * Cancels the saga in the caller's transaction. The saga aborts if, and only if, that transaction commits. For
+     * example, a transaction can start a new timer and cancel the old one, so that exactly one of them remains.
+     *
+     * <p><b>Call this method last, and commit soon.</b> It locks the saga's row, so the saga cannot continue until the
+     * transaction ends. A running local step then waits for that row. If the caller later needs a row that the step has
+     * written, the two deadlock, and the database rolls one of them back.
+     *
+     * @param transaction a connection to the database of the sagas, without auto-commit
+     * @param reason 1 to 300 characters
+     * @return true if the saga has aborted earlier, or aborts with the commit; false if it is too late
+     * @throws IllegalStateException if the connection has auto-commit, or leads to another database
+     * @throws SQLException if a statement fails, or if another transaction keeps the saga's row locked for 5 s. Roll the
+     *     transaction back then. Above {@code READ COMMITTED}, the saga's progress can cause a serialization failure
+     */
+    default boolean cancel(Connection transaction, String reason) throws SQLException {
+        throw new UnsupportedOperationException("These sagas cannot be cancelled in a transaction");
+    }
+
+    /**
+     * Cancels the saga in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise
+     * it is like {@link #cancel(Connection, String)}.
+     *
+     * @throws IllegalStateException if this thread has no such transaction on the database of the sagas
+     * @throws io.coordkit.txn.TxnException if a statement fails, or the saga's row stays locked. Roll the transaction back
+     *     then
+     */
+    default boolean cancelInTransaction(String reason) {
+        throw new UnsupportedOperationException("These sagas cannot be cancelled in a transaction");
+    }
 
     /**
      * For tests: ends a sleep, or lets a signal's timeout happen now. If the saga has not reached that step yet, this

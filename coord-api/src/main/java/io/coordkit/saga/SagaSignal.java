@@ -3,6 +3,9 @@ package io.coordkit.saga;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Codec;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name and the type of a signal, such as a payment that a webhook reports. A saga waits for it in a step of {@link
@@ -18,20 +21,40 @@ public final class SagaSignal<V> {
     private final String name;
     private final Codec<V> codec;
 
-    private SagaSignal(String name, Codec<V> codec) {
+    private final @Nullable Function<? super V, ?> identity;
+
+    private SagaSignal(String name, Codec<V> codec, @Nullable Function<? super V, ?> identity) {
         this.name = SagaNames.name("The name of a signal", name);
         this.codec = Objects.requireNonNull(codec, "codec");
+        this.identity = identity;
     }
 
     /**
-     * Creates the description of a signal. Keep it in a constant that the saga and the sender share.
+     * Creates the description of a signal whose values have an identity, such as the id of a payment. Keep it in a
+     * constant that the saga and the sender share.
+     *
+     * <p>A value with the same identity as the accepted one is a repeat, whatever else differs. The saga keeps the first
+     * value.
      *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores. It is also the name of the step
-     * @param codec converts the value to bytes. Equal values must give equal bytes, because a repeated signal is
-     *     recognized by its value. So leave out what differs at each delivery, such as the time of arrival
+     * @param codec converts the value to bytes
+     * @param identity returns one property of a value, for example {@code Payment::id}. It must be neither null nor
+     *     blank, and is compared with {@code equals}. It is also applied to stored values, so never rename this property
+     */
+    public static <V> SagaSignal<V> named(String name, Codec<V> codec, Function<? super V, ?> identity) {
+        return new SagaSignal<>(name, codec, Objects.requireNonNull(identity, "identity"));
+    }
+
+    /**
+     * Creates the description of a signal whose whole value is its identity, such as a text with the id of a payment.
+     * Only an equal value is a repeat. So if two deliveries of one event can differ, use {@link #named(String, Codec,
+     * Function)}.
+     *
+     * @param name as for the signal with an identity
+     * @param codec converts the value to bytes. Equal values must give equal bytes
      */
     public static <V> SagaSignal<V> named(String name, Codec<V> codec) {
-        return new SagaSignal<>(name, codec);
+        return new SagaSignal<>(name, codec, null);
     }
 
     /** The name of the signal, and of the step that waits for it. */
@@ -42,6 +65,11 @@ public final class SagaSignal<V> {
     /** The codec of the value. */
     public Codec<V> codec() {
         return codec;
+    }
+
+    /** The function that returns the identity of a value; empty if the whole value is its identity. */
+    public Optional<Function<? super V, ?>> identity() {
+        return Optional.ofNullable(identity);
     }
 
     @Override

@@ -22,8 +22,13 @@ public interface Sagas extends AutoCloseable {
      * Lets this process start and run sagas of these definitions, also those that are already open. Call this method
      * when the application starts.
      *
+     * <p>Two definitions may have the same name and version if their steps differ. This repairs a deploy that has
+     * changed the steps without a new version, and causes a warning. Each open saga keeps its own steps. A new saga gets
+     * the definition that you pass to {@code start}.
+     *
      * @return this object
-     * @throws IllegalArgumentException if a definition has no steps, or another one has the same name and version
+     * @throws IllegalArgumentException if a definition has no steps, or another one has the same name, version and
+     *     steps
      * @throws io.coordkit.ConfigurationException if a remote step needs a participant that is not configured, or if a
      *     service with another name runs the saga on the same tables; see {@code coordkit.sagas.other-services}. Also
      *     if a definition has a signal step or a sleep, and the table {@code coordkit_saga_wait} cannot be used
@@ -60,12 +65,12 @@ public interface Sagas extends AutoCloseable {
      * fails, repeat it: if the first call did store the signal, the second one returns {@link SignalOutcome#REPEATED}.
      *
      * @throws IllegalArgumentException if the saga has no step for this signal, if the value is larger than
-     *     {@link SagaSignal#MAX_BYTES}, or if the registered step cannot read the value. Nothing is stored then. If
-     *     this process has not registered the definition, it cannot check the value. It then accepts an unreadable
-     *     value, and the saga needs attention later
+     *     {@link SagaSignal#MAX_BYTES} or lacks its identity, or if the registered step cannot read the value. Nothing
+     *     is stored then. If this process has not registered the definition, it cannot check the value. It then accepts
+     *     an unreadable value, and the saga needs attention later
      * @throws IllegalStateException if the saga already has this signal with another value, and Coordkit cannot tell
      *     whether both mean the same event. This is so if an operator has typed the stored value, or if that value has
-     *     another format. A person must then compare the two values
+     *     another format in which no identity can be read. A person must then compare the two values
      */
     default <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value) {
         throw new UnsupportedOperationException("These sagas have no signals");

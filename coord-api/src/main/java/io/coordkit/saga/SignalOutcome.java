@@ -16,10 +16,10 @@ public final class SignalOutcome {
     /** This call has stored the signal. The saga will use it, or compensate it. */
     public static final SignalOutcome ACCEPTED = new SignalOutcome("ACCEPTED", true, false);
 
-    /** An earlier call has stored this signal with an equal value. The saga may have used or compensated it since. */
+    /** An earlier call has stored this signal with the same identity. The saga may have used or compensated it since. */
     public static final SignalOutcome REPEATED = new SignalOutcome("REPEATED", true, false);
 
-    /** An earlier call has stored this signal with another value, which stays. An example is a second payment. */
+    /** An earlier call has stored this signal with another identity, and that value stays. An example is a second payment. */
     public static final SignalOutcome DIFFERENT = new SignalOutcome("DIFFERENT", false, true);
 
     /** The saga has aborted without this signal, for example at the timeout. Or an operator has abandoned the saga. */

@@ -18,6 +18,7 @@ public enum Runbook {
     OUTSIDE_BRANCH("an-outside-branch-needs-attention"),
     SAGA("a-saga-needs-attention"),
     UNFINISHED_SAGA("a-saga-does-not-move"),
+    MISSING_DEFINITION("no-process-can-run-a-saga"),
     MESSAGE("a-message-is-stuck"),
     BACKLOG("the-backlog-grows"),
     IDS("ids-stop-or-run-out"),

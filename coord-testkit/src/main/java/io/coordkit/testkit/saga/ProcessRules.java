@@ -1,6 +1,7 @@
 package io.coordkit.testkit.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.coordkit.saga.KeyGuarantee;
@@ -81,6 +82,31 @@ abstract class ProcessRules extends ValueRules {
         upgraded.register(old);
         assertThat(awaitEnd(run, SagaState.COMPLETED).version()).isEqualTo(1);
         assertThat(effects(id)).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    final void G13_twoDefinitionsOfOneVersion_eachRunTheirOwnSagas() throws Exception {
+        Saga<String> old = saga(1).step(steps.local("a"));
+        Saga<String> changed = saga(1).step(steps.local("a")).step(steps.local("b"));
+        try (Connection connection = database().getConnection()) {
+            connection.setAutoCommit(false);
+            try (Sagas before = process(old);
+                    Sagas after = process(changed)) {
+                before.start(connection, old, id, "");
+                after.start(connection, changed, id + "-2", "");
+            }
+            connection.commit();
+        }
+
+        Sagas repaired = process(changed).register(old);
+
+        awaitEnd(repaired.start(changed, id, ""), SagaState.COMPLETED);
+        awaitEnd(find(repaired, id + "-2"), SagaState.COMPLETED);
+        awaitEnd(repaired.start(changed, id + "-3", ""), SagaState.COMPLETED);
+        assertThat(effects(id)).containsExactly("a");
+        assertThat(effects(id + "-2")).containsExactlyInAnyOrder("a", "b");
+        assertThat(effects(id + "-3")).containsExactlyInAnyOrder("a", "b");
+        assertThatIllegalArgumentException().isThrownBy(() -> repaired.register(saga(1).step(steps.local("a"))));
     }
 
     @Test

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
-public abstract class SagaContract extends SleepRules {
+public abstract class SagaContract extends JoinedCancelRules {
 
     /** For subclasses. */
     protected SagaContract() {}

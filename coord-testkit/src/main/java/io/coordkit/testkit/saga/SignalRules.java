@@ -186,6 +186,23 @@ abstract class SignalRules extends AbortRules {
     }
 
     @Test
+    final void G21_aSignalWithAnIdentity_isComparedOnlyByThat() throws Exception {
+        SagaSignal<String> paid = SagaSignal.named("paid", Codec.text(), value -> value.replaceFirst(" at .*", ""));
+        Saga<String> saga = saga(1).step(steps.waitFor("paid", LONG)).step(SagaStep.sleep("day", LONG));
+        SagaRun run = process(saga).start(saga, id, "");
+        Sagas sender = bystander();
+
+        assertThatIllegalArgumentException().isThrownBy(() -> sender.signal(id, paid, " at 8:00"));
+        assertThat(sender.signal(id, paid, "pay-1 at 9:00")).isEqualTo(SignalOutcome.ACCEPTED);
+        assertThat(sender.signal(id, paid, "pay-1 at 9:05")).isEqualTo(SignalOutcome.REPEATED);
+        assertThat(sender.signal(id, paid, "pay-2 at 9:00")).isEqualTo(SignalOutcome.DIFFERENT);
+
+        run.cancel("returned");
+        awaitEnd(run, SagaState.COMPENSATED);
+        assertThat(steps.undone).containsEntry("paid", "pay-1 at 9:00");
+    }
+
+    @Test
     final void G26_aBadSignal_getsAClearError_andStoresNothing() throws Exception {
         SagaStep<String, String> paid = steps.waitFor("paid", LONG);
         SagaSignal<String> amount = SagaSignal.named("amount", DIGITS);

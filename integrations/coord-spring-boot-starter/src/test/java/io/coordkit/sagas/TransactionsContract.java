@@ -71,6 +71,24 @@ abstract class TransactionsContract extends RunningApplication {
     }
 
     @Test
+    void cancelInTransaction_commitsWithTheCaller() throws InterruptedException {
+        Saga<String> saga = Saga.named("timer", 1, Codec.text()).step(SagaStep.sleep("day", Duration.ofDays(1)));
+        SagaRun run = sagas().register(saga).start(saga, "timer", "");
+
+        in(PROPAGATION_REQUIRED, status -> {
+            assertThat(run.cancelInTransaction("rolled back")).isTrue();
+            status.setRollbackOnly();
+        });
+        in(PROPAGATION_REQUIRED, status -> {
+            save("cancelled");
+            assertThat(run.cancelInTransaction("committed")).isTrue();
+        });
+
+        assertThat(run.await(PATIENCE).reason()).isEqualTo("committed");
+        assertThat(isSaved("cancelled")).isTrue();
+    }
+
+    @Test
     void signal_commitsWithTheCaller_andItsCompensationWithTheSaga() throws InterruptedException {
         SagaSignal<String> paid = SagaSignal.named("paid", Codec.text());
         AtomicInteger attempts = new AtomicInteger();

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,11 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A row as an operator sees it. Immutable. */
-record RowDetails(SagaRow row) implements SagaDetails, AttentionCause.Item {
+/**
+ * A row as an operator sees it. Immutable.
+ *
+ * @param missing asks the database, so only the tools that show the answer pay for it
+ */
+record RowDetails(SagaRow row, Supplier<Optional<MissingDefinition>> missing)
+        implements SagaDetails, AttentionCause.Item, MissingDefinition.Item {
     private static final Pattern TRACE = Pattern.compile("00-([0-9a-f]{32})-.*");
 
     private record StoredStep(String name, String kind, String role, String participant, String state)
@@ -22,6 +29,15 @@ record RowDetails(SagaRow row) implements SagaDetails, AttentionCause.Item {
     private record StoredChange(Instant time, String action, String who, String why) implements SagaDetails.Change {}
 
     private record StoredWait(boolean isForSignal, Optional<Instant> until) implements SagaDetails.Wait {}
+
+    RowDetails(SagaRow row) {
+        this(row, Optional::empty);
+    }
+
+    @Override
+    public Optional<MissingDefinition> missingDefinition() {
+        return missing.get();
+    }
 
     @Override
     public String revision() {

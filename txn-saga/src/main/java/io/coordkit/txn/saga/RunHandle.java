@@ -3,10 +3,14 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaStatus;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.SagaNames;
+import io.coordkit.txn.TxnException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -41,7 +45,12 @@ record RunHandle(
 
     private SagaRow read() {
         engine.requireOpen();
-        return engine.store.find(id).filter(this::isSame).orElseThrow(this::notStored);
+        return requireSame(engine.store.find(id));
+    }
+
+    /** Throws an {@link IllegalStateException} unless the row is that of this run. */
+    SagaRow requireSame(Optional<SagaRow> found) {
+        return found.filter(this::isSame).orElseThrow(this::notStored);
     }
 
     private boolean isSame(SagaRow row) {
@@ -91,11 +100,29 @@ record RunHandle(
         Optional<SagaChange> stored = engine.store.change(
                 id,
                 row -> isSame(row) && row.isCancellable()
-                        ? Optional.of(
-                                new SagaChange(row).abort("cancelled", reason).release(Duration.ZERO))
+                        ? Optional.of(new SagaChange(row).cancel(reason))
                         : Optional.empty());
         stored.ifPresent(engine::changed);
         return stored.isPresent() || !read().cause.isEmpty();
+    }
+
+    @Override
+    public boolean cancel(Connection transaction, String reason) throws SQLException {
+        SagaNames.text("reason", reason);
+        engine.requireOpen();
+        return new JoinedCancel(engine, this, reason).in(transaction);
+    }
+
+    @Override
+    public boolean cancelInTransaction(String reason) {
+        try {
+            return cancel(engine.currentTransaction("Saga '" + id + "' cannot be cancelled", "cancel"), reason);
+        } catch (SQLException e) {
+            throw new TxnException(
+                    "The cancellation of saga '" + id + "' could not be stored: " + SqlFailureKind.reason(e)
+                            + ". Roll the transaction back",
+                    e);
+        }
     }
 
     @Override

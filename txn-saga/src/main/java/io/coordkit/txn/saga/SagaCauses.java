@@ -1,21 +1,22 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.OldestRow;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.AttentionCause.Kind;
 import io.coordkit.txn.saga.SagaRow.Attention;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Lets the database count the sagas that have stopped, and those that no process can continue. */
-record SagaCauses(QualifiedTable table, SagaTable sagas, ProcessTable processes) {
+record SagaCauses(SagaStore store, Collection<SagaPlan<?>> plans) {
     private static final String COLUMNS = "name, version, plan, step_no, state, attention";
 
     private record Group(
@@ -32,16 +33,22 @@ record SagaCauses(QualifiedTable table, SagaTable sagas, ProcessTable processes)
         List<Group> groups = sql.list(
                 SagaCauses::group,
                 "SELECT " + COLUMNS + ", COUNT(*), MIN(" + OldestRow.sortKey("COALESCE(attention_ms, started_ms)", "id")
-                        + ") FROM " + table + " WHERE " + SagaQueues.OPEN + " GROUP BY " + COLUMNS);
-        Set<String> living = processes.livingPlans(sql);
+                        + ") FROM " + store.table() + " WHERE " + SagaQueues.OPEN + " GROUP BY " + COLUMNS);
+        Set<String> living = store.processes().livingPlans(sql);
         List<AttentionCause> causes = new ArrayList<>();
+        OpenDefinitions definitions = null;
         for (Group group : groups) {
             if (group.attention() != Attention.NONE) {
                 causes.add(stopped(sql, group));
             } else if (!living.contains(group.plan())) {
                 String text = "Saga '" + group.name() + "': no running process has registered version "
                         + group.version() + " with these steps";
-                causes.add(new AttentionCause(text, Kind.PROCESS, group.name(), group.count(), example(group, "")));
+                definitions = definitions == null ? OpenDefinitions.read(sql, store, plans) : definitions;
+                String detail = definitions
+                        .missing(group.plan())
+                        .map(MissingDefinition::text)
+                        .orElse("");
+                causes.add(new AttentionCause(text, Kind.PROCESS, group.name(), group.count(), example(group, detail)));
             }
         }
         return causes;
@@ -60,7 +67,8 @@ record SagaCauses(QualifiedTable table, SagaTable sagas, ProcessTable processes)
     }
 
     private AttentionCause stopped(Statements sql, Group group) throws SQLException {
-        Optional<SagaRow> oldest = sagas
+        Optional<SagaRow> oldest = store
+                .sagas()
                 .select(sql, false, " WHERE id = ?", group.oldest().key())
                 .stream()
                 .findFirst();

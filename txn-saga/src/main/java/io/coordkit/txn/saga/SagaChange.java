@@ -160,6 +160,10 @@ final class SagaChange {
         return abort(cause, reason, after.isCalled() && after.current().kind() != StepList.Kind.LOCAL);
     }
 
+    SagaChange cancel(String reason) {
+        return abort("cancelled", reason).release(Duration.ZERO);
+    }
+
     /** @param mayTakeEffect whether an earlier call of the action may still succeed */
     SagaChange refused(BranchReply.Refused refusal, boolean mayTakeEffect) {
         after.businessCode = refusal.businessCode();

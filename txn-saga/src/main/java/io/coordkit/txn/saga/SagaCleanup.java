@@ -1,9 +1,10 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.Purge;
-import io.coordkit.saga.SagaAdmin;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class SagaCleanup {
 
     private final SagaStore store;
     private final SagaOptions options;
-    private final SagaAdmin admin;
+    private final SqlSagaAdmin admin;
     private final SagaReports reports;
     private final BackgroundLoop loop;
     private final ThreadPoolExecutor callers;
@@ -47,7 +48,7 @@ final class SagaCleanup {
 
     private long nextCount = System.nanoTime();
 
-    SagaCleanup(SagaStore store, SagaOptions options, SagaAdmin admin, SagaReports reports) {
+    SagaCleanup(SagaStore store, SagaOptions options, SqlSagaAdmin admin, SagaReports reports) {
         this.store = store;
         this.options = options;
         this.admin = admin;
@@ -97,16 +98,20 @@ final class SagaCleanup {
         if (now - nextWarning >= 0) {
             nextWarning = System.nanoTime() + BETWEEN_WARNINGS.toNanos();
             store.call(store.processes()::deleteExpired);
-            admin.versions().stream()
-                    .filter(version -> version.withoutProcess() > 0)
-                    .forEach(version -> log.warn(
-                            "{} open sagas of '{}' version {} cannot continue, because no process has registered that"
-                                    + " version with the steps that they started with. Register it again",
-                            version.withoutProcess(),
-                            version.name(),
-                            version.version()));
+            warnOf(admin.definitions());
             store.call(store.queues()::unforgotten).forEach(this::warnIfNeglected);
         }
+    }
+
+    private static void warnOf(OpenDefinitions definitions) {
+        for (MissingDefinition missing : definitions.missing()) {
+            log.warn(
+                    "{} open sagas cannot continue. {}. {}",
+                    missing.sagas(),
+                    missing.text(),
+                    Runbook.MISSING_DEFINITION.see());
+        }
+        definitions.replacedHere().forEach(text -> log.warn("{}. {}", text, Runbook.MISSING_DEFINITION.see()));
     }
 
     /** Without a process that has all participants of a queue, no call is made, and so none fails. */

@@ -10,10 +10,11 @@ import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
+import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.Saga;
-import io.coordkit.saga.SagaAdmin;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -46,10 +47,11 @@ final class SagaEngine {
     final SagaReports reports;
     final LocalSteps localSteps;
     final UserCodeRunner runner;
+    final CallerTransactions transactions;
     final HookRunner hook;
     final WorkGate gate = WorkGate.forStartedWork("The engine of the sagas");
     final SagaDispatcher dispatcher;
-    final SagaAdmin admin;
+    final SqlSagaAdmin admin;
     final CrashSuspects suspects = new CrashSuspects();
 
     /** The registered definitions, by their key. */
@@ -73,6 +75,7 @@ final class SagaEngine {
         this.options = options;
         this.reports = new SagaReports(observer);
         this.runner = new UserCodeRunner(store.client(), options.framework());
+        this.transactions = new CallerTransactions(runner, store.dialect());
         this.hook = store.client().hook();
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
@@ -172,6 +175,21 @@ final class SagaEngine {
         } else if (!change.after.isOwned()) {
             dispatcher.wakeIn(change.dueInMs);
         }
+    }
+
+    /**
+     * Returns the connection of this thread's transaction.
+     *
+     * @param refusal begins the message if there is none
+     * @param method the method that takes a connection instead
+     */
+    Connection currentTransaction(String refusal, String method) {
+        return transactions
+                .current()
+                .orElseThrow(() -> new IllegalStateException(refusal
+                        + ", because this thread has no transaction on the data source of the sagas. Begin one, or call "
+                        + method
+                        + "(connection, ...). With JTA, give Coordkit Jta.dataSource(pool, transactionManager)"));
     }
 
     boolean isClosed() {

@@ -210,13 +210,19 @@ final class SagaQueues {
         return "queue = '" + queue + "' AND due_ms < " + now + " - ?";
     }
 
-    /** The open sagas of one plan. */
-    record Count(String name, int version, String plan, long open, long needingAttention) {}
+    /** The open sagas of one plan, with the id of one of them. */
+    record Count(String name, int version, String plan, long open, long needingAttention, String example) {}
 
     List<Count> countOpen(Statements sql) throws SQLException {
         return sql.list(
-                row -> new Count(row.getString(1), row.getInt(2), row.getString(3), row.getLong(4), row.getLong(5)),
-                "SELECT name, version, plan, COUNT(*), COUNT(attention_ms) FROM " + table + " WHERE " + OPEN
+                row -> new Count(
+                        row.getString(1),
+                        row.getInt(2),
+                        row.getString(3),
+                        row.getLong(4),
+                        row.getLong(5),
+                        row.getString(6)),
+                "SELECT name, version, plan, COUNT(*), COUNT(attention_ms), MIN(id) FROM " + table + " WHERE " + OPEN
                         + " GROUP BY name, version, plan ORDER BY name, version");
     }
 }

@@ -5,6 +5,7 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
@@ -16,6 +17,7 @@ import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -142,5 +144,21 @@ record SagaStore(
             }
             WHILE_LOCKED.pause(attempt);
         }
+    }
+
+    /**
+     * Returns the exception for a statement that has failed in the caller's transaction.
+     *
+     * @param conflict says what a serialization failure has prevented, and its probable cause
+     */
+    static SQLException explained(SQLException failure, String conflict) {
+        return SqlFailureKind.of(failure) != SqlFailureKind.CONFLICT
+                ? failure
+                : new SQLTransactionRollbackException(
+                        conflict + " since this transaction began. Roll back and repeat, or use READ COMMITTED. Cause: "
+                                + SqlFailureKind.reason(failure),
+                        failure.getSQLState(),
+                        failure.getErrorCode(),
+                        failure);
     }
 }

@@ -7,7 +7,6 @@ import io.coordkit.internal.sql.Statements;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,17 +111,10 @@ final class SagaTable {
                     ? row
                     : select(sql, true, " WHERE id = ? FOR UPDATE", row.id()).get(0);
         } catch (SQLException e) {
-            if (SqlFailureKind.of(e) != SqlFailureKind.CONFLICT) {
-                throw e;
-            }
-            throw new SQLTransactionRollbackException(
+            throw SagaStore.explained(
+                    e,
                     "Saga '" + row.id()
-                            + "' cannot start in this transaction. Probably another transaction has started"
-                            + " it since this one began. Roll back and repeat, or use READ COMMITTED. Cause: "
-                            + SqlFailureKind.reason(e),
-                    e.getSQLState(),
-                    e.getErrorCode(),
-                    e);
+                            + "' cannot start in this transaction. Probably another transaction has started it");
         }
     }
 
@@ -174,6 +166,12 @@ final class SagaTable {
     boolean isFree(Statements sql, String id) throws SQLException {
         return sql.first(row -> true, "SELECT id FROM " + table + " WHERE id = ? FOR UPDATE" + skipLocked, id)
                 .isPresent();
+    }
+
+    /** Returns the latest row, and locks it until the transaction ends. Empty also if another transaction has locked it. */
+    Optional<SagaRow> lockIfFree(Statements sql, String id) throws SQLException {
+        return select(sql, true, " WHERE id = ? FOR UPDATE" + skipLocked, id).stream()
+                .findFirst();
     }
 
     /** Locks the row until the transaction ends. Returns false if the row has changed. */

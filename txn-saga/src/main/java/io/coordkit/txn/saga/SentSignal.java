@@ -1,18 +1,14 @@
 package io.coordkit.txn.saga;
 
-import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
-import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.internal.TxnCommands;
 import java.io.IOException;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +22,7 @@ final class SentSignal {
     private final SagaEngine engine;
     private final String id;
     private final SagaSignal<?> signal;
-    private final byte[] bytes;
+    private final SignalValue<?> value;
 
     /** The saga, if it was waiting for just this signal. */
     private volatile SagaQueues.@Nullable Candidate waiter;
@@ -36,17 +32,7 @@ final class SentSignal {
         this.engine = engine;
         this.id = SagaNames.id(id);
         this.signal = signal;
-        Objects.requireNonNull(value, "value");
-        this.bytes =
-                requireSize(PayloadChecks.writeReadable(signal.codec(), value)).clone();
-    }
-
-    static byte[] requireSize(byte[] value) {
-        if (value.length > SagaSignal.MAX_BYTES) {
-            throw new IllegalArgumentException("The value of a signal may take 64 KiB, but has " + value.length
-                    + " bytes. Store the data elsewhere, and send its key");
-        }
-        return value;
+        this.value = new SignalValue<>(signal, value);
     }
 
     /** Works in a transaction, and in auto-commit mode. */
@@ -59,16 +45,10 @@ final class SentSignal {
         try {
             return store(sql, found.get(), stepOf(found.get()));
         } catch (SQLException e) {
-            if (SqlFailureKind.of(e) != SqlFailureKind.CONFLICT) {
-                throw e;
-            }
-            throw new SQLTransactionRollbackException(
+            throw SagaStore.explained(
+                    e,
                     this + " cannot be sent in this transaction. Probably another sender or the saga itself has changed"
-                            + " its step since this transaction began. Roll back and repeat, or use READ COMMITTED."
-                            + " Cause: " + SqlFailureKind.reason(e),
-                    e.getSQLState(),
-                    e.getErrorCode(),
-                    e);
+                            + " its step");
         }
     }
 
@@ -76,17 +56,19 @@ final class SentSignal {
         StepList steps = saga.start.steps();
         int step = steps.indexOf(signal.name());
         if (step < 0 || !steps.get(step).isSignal()) {
-            throw new IllegalArgumentException(saga + " has no step for the signal '" + signal.name()
-                    + "'. Its signals are "
-                    + steps.entries().stream()
-                            .filter(StepList.Entry::isSignal)
-                            .map(StepList.Entry::name)
-                            .toList());
+            throw new IllegalArgumentException(
+                    saga + " has no step for the signal '" + signal.name()
+                            + "'. Its signals are "
+                            + steps.entries().stream()
+                                    .filter(StepList.Entry::isSignal)
+                                    .map(StepList.Entry::name)
+                                    .toList()
+                            + ". Send each saga only the signals of its version. If you have renamed this one, send the old one");
         }
         Optional<String> refusal = new StoredVersion(saga, engine.plans)
                 .codecOf(step)
                 .filter(own -> !own.equals(signal.codec()))
-                .flatMap(own -> WaitStep.refusal(own, bytes).or(() -> lackedProperty(own)));
+                .flatMap(own -> WaitStep.refusal(own, value.bytes).or(() -> lackedProperty(own)));
         if (refusal.isPresent()) {
             throw new IllegalArgumentException(this + " was not sent. " + refusal.get());
         }
@@ -98,7 +80,7 @@ final class SentSignal {
         try {
             return signal.codec() instanceof ExactReader<?> sender
                             && own instanceof ExactReader
-                            && !sender.hasAllProperties(own.write(own.read(bytes.clone())))
+                            && !sender.hasAllProperties(own.write(own.read(value.bytes.clone())))
                     ? Optional.of("Its class lacks a property of the step's class. Give both the same SagaSignal")
                     : Optional.empty();
         } catch (IOException e) {
@@ -118,7 +100,7 @@ final class SentSignal {
             } else if (saga.start.steps().get(step).waiting() == StepList.Waiting.BARE_SIGNAL
                     && saga.canAbortBefore(step)) {
                 return SignalOutcome.TOO_EARLY;
-            } else if (waits.fill(sql, saga, step, bytes)) {
+            } else if (waits.fill(sql, saga, step, value.bytes)) {
                 waiter = saga.stepNo == step && !saga.isOwned() && saga.attention.takesSignals()
                         ? new SagaQueues.Candidate(id, saga.start.run(), saga.epoch, saga.start.plan(), step, "", 0)
                         : null;
@@ -130,19 +112,18 @@ final class SentSignal {
                 .orElse(SignalOutcome.NO_SUCH_SAGA); // the purge deletes the slots first
     }
 
-    /** The sender refunds a different payment. So a value that may only be written differently must not count as one. */
     private SignalOutcome compare(SagaRow saga, WaitSlot slot) {
         if (slot.state() == WaitSlot.State.CLOSED) {
             return SignalOutcome.TOO_LATE;
         }
-        byte[] stored = slot.value().toByteArray();
         Codec<?> own =
                 new StoredVersion(saga, engine.plans).codecOf(slot.step()).orElse(signal.codec());
-        if (StoredVersion.isSameValue(own, stored, bytes)) {
+        SignalValue.Match match = value.compare(own, slot.value().toByteArray());
+        if (match == SignalValue.Match.SAME) {
             return SignalOutcome.REPEATED;
         }
-        boolean isTyped = slot.state() == WaitSlot.State.FILLED_BY_HAND;
-        if (isTyped || !StoredVersion.isFormatOf(own, stored)) {
+        boolean isTyped = slot.state() == WaitSlot.State.FILLED_BY_HAND; // even its identity may be mistyped
+        if (isTyped || match == SignalValue.Match.UNKNOWN) {
             throw new IllegalStateException(this + " cannot be compared with the stored value, which "
                     + (isTyped ? "an operator has typed" : "has another format")
                     + ". It may be a repeat, so it is neither taken nor rejected. Compare the two by hand, and undo this"

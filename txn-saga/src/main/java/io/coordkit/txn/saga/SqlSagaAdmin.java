@@ -6,12 +6,12 @@ import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.core.internal.SettledResults;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StoredValues;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The operations for operators. They change only the database, where the processes find them. Thread-safe. */
-final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, StoredValues {
+final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDefinition.Source, StoredValues {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
     private static final Pattern NEXT = Pattern.compile("([0-9]{1,18})-([!-~]{1,64})");
     private static final String TOOK_EFFECT = "took-effect";
@@ -108,7 +108,13 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, StoredValu
 
     @Override
     public Optional<SagaDetails> show(String id) {
-        return withoutData(id).map(RowDetails::new);
+        return withoutData(id).map(row -> new RowDetails(row, () -> missingDefinition(row)));
+    }
+
+    private Optional<MissingDefinition> missingDefinition(SagaRow row) {
+        boolean needsNone = row.state.isFinished()
+                || store.call(store.processes()::livingPlans).contains(row.start.plan());
+        return needsNone ? Optional.empty() : definitions().missing(row.start.plan());
     }
 
     private Optional<SagaRow> withoutData(String id) {
@@ -149,7 +155,16 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, StoredValu
 
     @Override
     public List<AttentionCause> causes() {
-        return store.call(new SagaCauses(store.table(), store.sagas(), store.processes())::count);
+        return store.call(new SagaCauses(store, plans.values())::count);
+    }
+
+    @Override
+    public List<MissingDefinition> missingDefinitions() {
+        return definitions().missing();
+    }
+
+    OpenDefinitions definitions() {
+        return store.call(sql -> OpenDefinitions.read(sql, store, plans.values()));
     }
 
     @Override
@@ -184,7 +199,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, StoredValu
 
     @Override
     public boolean signal(String id, String revision, byte[] value, String who, String why) {
-        Payload typed = Payload.of(SentSignal.requireSize(value));
+        Payload typed = Payload.of(SignalValue.requireSize(value));
         return change("signal", id, revision, who, why, row -> {
             WaitSlot slot = row.awaited()
                     .filter(any -> row.current().isSignal())
@@ -208,7 +223,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, StoredValu
                 throw new IllegalStateException(row + " cannot be cancelled, because "
                         + (row.isCompensating() ? "it has already aborted" : "a step that cannot be undone has begun"));
             }
-            return new SagaChange(row).abort("cancelled", why).release(Duration.ZERO);
+            return new SagaChange(row).cancel(why);
         });
     }
 

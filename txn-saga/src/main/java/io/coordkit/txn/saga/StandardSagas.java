@@ -4,7 +4,6 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
-import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaRun;
@@ -17,58 +16,29 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Registers definitions, starts sagas and sends signals. Thread-safe. */
 final class StandardSagas implements Sagas, WorkGate.Owner {
     private final SagaEngine engine;
     private final ServiceClaims claims;
-    private final CallerTransactions transactions;
     private final Runnable afterClose;
 
-    /** The plans, by name and version. */
-    private final Map<String, SagaPlan<?>> registered = new ConcurrentHashMap<>();
-
-    private final ReentrantLock registration = new ReentrantLock();
+    private final SagaRegistry registry;
 
     StandardSagas(SagaEngine engine, ServiceClaims claims, Runnable afterClose) {
         this.engine = engine;
         this.claims = claims;
-        this.transactions = new CallerTransactions(engine.runner, engine.store.dialect());
+        this.registry = new SagaRegistry(engine, claims);
         this.afterClose = afterClose;
     }
 
     @Override
     public Sagas register(Saga<?>... definitions) {
-        registration.lock();
-        try {
-            engine.requireOpen();
-            Map<String, SagaPlan<?>> added = new LinkedHashMap<>();
-            for (Saga<?> saga : definitions) {
-                SagaPlan<?> known = registered.getOrDefault(saga.toString(), added.get(saga.toString()));
-                if (saga.steps().isEmpty()) {
-                    throw new IllegalArgumentException(saga + " has no steps");
-                } else if (known == null) {
-                    added.put(saga.toString(), engine.plan(saga));
-                } else if (!known.saga().equals(saga)) {
-                    throw new IllegalArgumentException(
-                            saga + " is already registered with another definition. Give the new one another version");
-                }
-            }
-            claims.claim(Stream.of(definitions).map(Saga::name).toList());
-            engine.renew(List.copyOf(added.values()));
-            registered.putAll(added);
-        } finally {
-            registration.unlock();
-        }
+        registry.register(List.of(definitions));
         engine.dispatcher.wake();
         return this;
     }
@@ -110,9 +80,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public <I> SagaRun startInTransaction(Saga<I> definition, String id, I input) {
         try {
-            Connection current = currentTransaction("Saga '" + LogText.brief(id) + "' cannot start", "start");
+            Connection current = engine.currentTransaction("Saga '" + LogText.brief(id) + "' cannot start", "start");
             SagaRun run = startIn(current, definition, id, input);
-            transactions.afterCommit(current, engine.dispatcher::wake);
+            engine.transactions.afterCommit(current, engine.dispatcher::wake);
             return run;
         } catch (SQLException e) {
             throw new TxnException(
@@ -122,18 +92,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         }
     }
 
-    private Connection currentTransaction(String refusal, String method) {
-        return transactions
-                .current()
-                .orElseThrow(() -> new IllegalStateException(refusal
-                        + ", because this thread has no transaction on the data source of the sagas. Begin one, or call "
-                        + method
-                        + "(connection, ...). With JTA, give Coordkit Jta.dataSource(pool, transactionManager)"));
-    }
-
     private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
         SagaRow row = newRow(planOf(definition), definition, id, input);
-        SagaRow stored = transactions.store(
+        SagaRow stored = engine.transactions.store(
                 transaction, "The start of saga '" + id + "'", sql -> engine.store.insertInTransaction(sql, row));
         return handle(row, input, stored, null);
     }
@@ -141,13 +102,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     private SagaPlan<?> planOf(Saga<?> definition) {
         engine.requireOpen();
         engine.gate.markAwaited();
-        SagaPlan<?> plan = registered.get(definition.toString());
-        if (plan == null || !plan.saga().equals(definition)) {
-            throw new IllegalStateException(
-                    definition + " is not registered" + (plan == null ? "" : " with this definition")
-                            + ". Keep the definition in a constant, and pass it to register when the application starts");
-        }
-        return plan;
+        return registry.planOf(definition);
     }
 
     private static <I> SagaRow newRow(SagaPlan<?> plan, Saga<I> definition, String id, I input) {
@@ -197,7 +152,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     public <V> SignalOutcome signalInTransaction(String id, SagaSignal<V> signal, V value) {
         SentSignal sent = new SentSignal(engine, id, signal, value);
         try {
-            return signalIn(currentTransaction(sent + " cannot be sent", "signal"), sent);
+            return signalIn(engine.currentTransaction(sent + " cannot be sent", "signal"), sent);
         } catch (SQLException e) {
             throw new TxnException(
                     sent + " could not be stored: " + SqlFailureKind.reason(e) + ". Roll the transaction back", e);
@@ -205,9 +160,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private SignalOutcome signalIn(Connection transaction, SentSignal sent) throws SQLException {
-        SignalOutcome outcome = transactions.store(transaction, sent.toString(), sent::store);
+        SignalOutcome outcome = engine.transactions.store(transaction, sent.toString(), sent::store);
         if (outcome.equals(SignalOutcome.ACCEPTED)) {
-            transactions.afterCommit(transaction, sent::wakeSaga);
+            engine.transactions.afterCommit(transaction, sent::wakeSaga);
         }
         return outcome;
     }

@@ -85,7 +85,7 @@ final class StepAttempt<I> {
             return engine.options.framework().call(saga.name() + "/" + step.name(), () -> call(step));
         } catch (LocalSteps.Overtaken e) {
             outcome = "failed";
-            return Optional.empty();
+            return stopIfOvertakenByItself();
         } catch (Exception | Error e) { // the application's code may throw anything, and the saga must not be lost
             Thread.interrupted(); // that code may have set the flag, but the pool's thread is not to be stopped
             return engine.store(afterThrow(step, e));
@@ -95,6 +95,18 @@ final class StepAttempt<I> {
             }
             engine.reports.called(row, isCompensation, outcome, Duration.ofNanos(System.nanoTime() - began));
         }
+    }
+
+    /** If the row is unchanged after the rollback, the step itself had changed it. It would do so at each repeat. */
+    private Optional<SagaChange> stopIfOvertakenByItself() {
+        String error = "The step has cancelled its own saga in its own transaction, and was rolled back. To abort the"
+                + " saga, let the step throw a RefusedException";
+        return engine.store
+                .find(row.id())
+                .filter(now -> now.start.run().equals(row.start.run())
+                        && now.epoch == row.epoch
+                        && now.isInDoubt == row.isInDoubt)
+                .flatMap(same -> engine.store(new SagaChange(row).failed(error).stop(SagaRow.Attention.FAILED, error)));
     }
 
     /** Reads the slot of a step that waits. That is no call, so it counts no attempt. */

@@ -5,6 +5,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
@@ -48,6 +49,18 @@ record StepList(List<Entry> entries) {
 
         boolean isSignal() {
             return waiting == Waiting.SIGNAL || waiting == Waiting.BARE_SIGNAL;
+        }
+
+        /** Returns a text that resembles the step's Java code, such as {@code pivot(local 'ship')}. */
+        private String describe() {
+            String what = switch (waiting) {
+                case NONE -> kind.name().toLowerCase(Locale.ROOT) + " '" + name + "'";
+                case SIGNAL -> "signal '" + name + "'";
+                case BARE_SIGNAL -> "signal '" + name + "' without compensation";
+                case TIME -> "sleep '" + name + "'";
+            };
+            return role.name().toLowerCase(Locale.ROOT) + "(" + what
+                    + (participant.isEmpty() ? "" : " at '" + participant + "'") + ")";
         }
 
         private String text(String notes) {
@@ -112,6 +125,26 @@ record StepList(List<Entry> entries) {
         return IntStream.range(0, size())
                 .mapToObj(index -> get(index).text(notes.text(index)))
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Describes the steps, so that a developer can write their definition again. */
+    String describe() {
+        return entries.stream().map(Entry::describe).collect(Collectors.joining(", "));
+    }
+
+    /** Says how these steps differ from the other ones, as the end of a sentence: {@code adds then(local 'mail')}. */
+    String differenceFrom(StepList other) {
+        String added = without(other).describe();
+        String removed = other.without(this).describe();
+        if (added.isEmpty()) {
+            return removed.isEmpty() ? "has the same steps in another order" : "lacks " + removed;
+        }
+        return removed.isEmpty() ? "adds " + added : "has " + added + " in place of " + removed;
+    }
+
+    private StepList without(StepList other) {
+        return new StepList(
+                entries.stream().filter(step -> !other.entries.contains(step)).toList());
     }
 
     Entry get(int index) {

@@ -50,9 +50,10 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
         return Arrays.equals(stored, other) || holds(() -> isSame(codec, stored, codec.read(other.clone())));
     }
 
-    /** False if the codec would add, drop or change a part of these bytes. */
+    /** False if the codec would add or drop a property. A codec without properties must write the same bytes again. */
     static boolean isFormatOf(Codec<?> codec, byte[] stored) {
-        return holds(() -> writesBack(codec, stored));
+        return holds(() ->
+                codec instanceof ExactReader<?> exact ? exact.hasSameProperties(stored) : writesBack(codec, stored));
     }
 
     private <R> boolean mayRead(SagaStep<?, R> step, byte[] bytes) {
@@ -98,12 +99,13 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
     void requireSameStart(SagaRow wanted, Object input) {
         boolean hasSameName = row.name().equals(wanted.name());
         boolean hasSameBytes = Arrays.equals(row.input, wanted.input);
-        if (!hasSameName || (row.version() == wanted.version() && !hasSameBytes)) {
+        boolean hasSamePlan = row.start.plan().equals(wanted.start.plan());
+        if (!hasSameName || (hasSamePlan && !hasSameBytes)) {
             throw new IllegalArgumentException(row + " was started with another "
                     + (hasSameName ? "input" : "definition") + ". Give each saga its own id");
         }
         SagaPlan<?> own = plans.get(row.start.plan());
-        boolean isSame = (own == null || row.version() == wanted.version())
+        boolean isSame = (own == null || hasSamePlan)
                 ? hasSameBytes
                 : holds(() -> isSameInput(own.saga().input(), input, wanted.input));
         if (!isSame) {

@@ -4,6 +4,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.core.internal.SettledResults;
+import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,14 +95,19 @@ record WaitStep(SagaRow row, SagaStep<?, ?> step, WaitSlot slot) {
 
     /** Says why the step's codec cannot read what a sender's codec has written. The text never quotes the value. */
     static Optional<String> refusal(Codec<?> codec, byte[] value) {
+        Optional<String> fault;
         try {
             var unused = PayloadChecks.readNew(codec, value.clone());
-            return Optional.empty();
+            fault = codec instanceof ExactReader<?> exact
+                    ? exact.renamedProperty(value.clone())
+                            .map(name -> "The signal's value lacks a property of the step's class, '" + name
+                                    + "', and has an unknown one. The step would read 0 or false")
+                    : Optional.empty();
         } catch (IOException | RuntimeException e) {
-            return Optional.of("The step's codec cannot read the signal's value ("
-                    + e.getClass().getSimpleName()
-                    + "). Give the sender and the step the same SagaSignal. Expected: "
-                    + new SettledResults(Optional.of(codec)).expected().format());
+            fault = Optional.of("The step's codec cannot read the signal's value ("
+                    + e.getClass().getSimpleName() + ")");
         }
+        return fault.map(why -> why + ". Give the sender and the step the same SagaSignal. Expected: "
+                + new SettledResults(Optional.of(codec)).expected().format());
     }
 }

@@ -4,6 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaContext;
+import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.Sagas;
@@ -120,6 +121,9 @@ final class BrokenSagas {
                     && arguments[0] instanceof Connection connection) {
                 connection.commit();
             }
+            if (result instanceof SagaRun run && fault == SagaFault.G7_COMMITS_THE_CANCELLERS_TRANSACTION) {
+                return committing(run);
+            }
             return result instanceof Sagas same
                     ? around(same)
                     : result instanceof SagaAdmin admin ? around(admin) : result;
@@ -131,6 +135,9 @@ final class BrokenSagas {
         if (fault == SagaFault.G26_CUTS_A_LARGE_VALUE && arguments[last] instanceof String text) {
             arguments[last] = text.substring(0, Math.min(text.length(), SagaSignal.MAX_BYTES));
         }
+        if (fault == SagaFault.G21_IGNORES_THE_IDENTITY && arguments[last - 1] instanceof SagaSignal<?> signal) {
+            arguments[last - 1] = SagaSignal.named(signal.name(), signal.codec());
+        }
         Object outcome = call.call();
         if (fault == SagaFault.G20_COMMITS_THE_SENDERS_TRANSACTION && arguments[0] instanceof Connection connection) {
             connection.commit();
@@ -141,6 +148,16 @@ final class BrokenSagas {
         return fault == SagaFault.G21_TAKES_ANOTHER_VALUE_FOR_A_REPEAT && SignalOutcome.DIFFERENT.equals(outcome)
                 ? SignalOutcome.REPEATED
                 : outcome;
+    }
+
+    private static SagaRun committing(SagaRun run) {
+        return proxy(SagaRun.class, run, (method, arguments, call) -> {
+            Object result = call.call();
+            if (method.equals("cancel") && arguments[0] instanceof Connection connection) {
+                connection.commit();
+            }
+            return result;
+        });
     }
 
     private SagaAdmin around(SagaAdmin admin) {

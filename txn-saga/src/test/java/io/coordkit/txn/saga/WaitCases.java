@@ -19,7 +19,9 @@ import io.coordkit.saga.SignalOutcome;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import java.sql.Connection;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -180,6 +182,53 @@ abstract class WaitCases extends EngineCases {
             assertThat(abandon).succeedsWithin(LONG).isEqualTo(false);
             assertThat(run.await(LONG).state()).isEqualTo(SagaState.COMPLETED);
         }
+    }
+
+    @Test
+    void aSecondCancellationInATransaction_waitsForTheFirst_butNotForEver() throws Exception {
+        try (Sagas sagas = open(CHECKOUT);
+                Connection first = database().pool().getConnection();
+                Connection second = database().pool().getConnection()) {
+            SagaRun run = waiting(sagas, id);
+            first.setAutoCommit(false);
+            second.setAutoCommit(false);
+            assertThat(run.cancel(first, "first")).isTrue();
+            FutureTask<Boolean> refused = new FutureTask<>(() -> run.cancel(second, "second"));
+            new Thread(refused).start();
+            assertThat(refused)
+                    .failsWithin(Duration.ofSeconds(25))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withCauseInstanceOf(SQLTimeoutException.class);
+            second.rollback();
+
+            FutureTask<Boolean> granted = new FutureTask<>(() -> run.cancel(second, "second"));
+            new Thread(granted).start();
+            first.rollback();
+            assertThat(granted).succeedsWithin(LONG).isEqualTo(true);
+            second.commit();
+
+            assertThat(run.await(LONG).reason()).isEqualTo("second");
+        }
+        assertThat(database().effects(id)).containsExactly("a", "undo a");
+    }
+
+    @Test
+    void aStepThatCancelsItsOwnSaga_needsAttention() throws Exception {
+        try (Sagas sagas = open()) {
+            Saga<String> saga = Saga.named("selfish", 1, Codec.text())
+                    .step(SagaStep.local(
+                            "quit",
+                            (step, input) -> {
+                                record(step, "quit");
+                                sagas.find(id).orElseThrow().cancel(step.connection(), "enough");
+                            },
+                            (step, input) -> {}));
+
+            assertThat(sagas.register(saga).start(saga, id, "").await(LONG).needsAttention())
+                    .isTrue();
+            assertThat(show(sagas.admin()).lastError()).contains("RefusedException");
+        }
+        assertThat(database().effects(id)).isEmpty();
     }
 
     private SagaRun mistyped(Sagas sagas, SagaAdmin tool) throws InterruptedException {

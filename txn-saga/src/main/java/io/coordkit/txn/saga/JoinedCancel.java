@@ -1,0 +1,65 @@
+package io.coordkit.txn.saga;
+
+import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A cancellation in the caller's transaction. {@link SagaStore#change} decides again after a conflict, which needs a
+ * rollback. Here the row is locked first, so the decision is made once, and holds until the caller commits.
+ *
+ * <p>The wait for the lock is a series of polls. A statement that waited would need a time limit on the caller's
+ * session, and its failure would end the caller's transaction. Immutable.
+ */
+record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(100));
+
+    /** Returns whether the saga has aborted, or aborts with the commit. */
+    boolean in(Connection transaction) throws SQLException {
+        return engine.transactions.store(transaction, "The cancellation of saga '" + saga.id() + "'", sql -> {
+            try {
+                return store(sql, transaction);
+            } catch (SQLException e) {
+                throw SagaStore.explained(
+                        e, "Saga '" + saga.id() + "' cannot be cancelled in this transaction. Probably it has changed");
+            }
+        });
+    }
+
+    private boolean store(Statements sql, Connection transaction) throws SQLException {
+        SagaRow row = lockIfCancellable(sql);
+        if (!row.isCancellable()) {
+            return !row.cause.isEmpty();
+        }
+        SagaChange change = new SagaChange(row).cancel(reason);
+        engine.store.sagas().write(sql, change); // the lock excludes other changes
+        engine.transactions.afterCommit(transaction, () -> engine.changed(change));
+        engine.dispatcher.expectCommit();
+        return true;
+    }
+
+    /** A saga never becomes cancellable again. So a call that is too late need not wait for the lock. */
+    private SagaRow lockIfCancellable(Statements sql) throws SQLException {
+        SagaTable table = engine.store.sagas();
+        long began = System.nanoTime();
+        for (int attempt = 1; ; attempt++) {
+            Optional<SagaRow> locked = table.lockIfFree(sql, saga.id());
+            SagaRow row = saga.requireSame(locked.isPresent() ? locked : table.find(sql, saga.id()));
+            if (locked.isPresent() || !row.isCancellable()) {
+                return row;
+            }
+            if (System.nanoTime() - began > LONGEST_WAIT.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                throw new SQLTimeoutException("Saga '" + saga.id() + "' was not cancelled, because another transaction"
+                        + " keeps its row locked. A local step may be running, or another caller may be cancelling the"
+                        + " saga. Roll back, and try again later");
+            }
+            WHILE_LOCKED.pause(attempt);
+        }
+    }
+}
