@@ -37,7 +37,7 @@ public class PaymentWebhook {
     }
 
     static final Codec<Payment> JSON = JacksonCodecs.of(Payment.class);
-    static final SagaSignal<Payment> PAID = SagaSignal.named("paid", JSON);
+    static final SagaSignal<Payment> PAID = SagaSignal.named("paid", JSON, Payment::id);
 
     /** The saga's id is the order, and its input is the price. */
     static Saga<Integer> checkout(CoordkitSetup setup) {
@@ -57,12 +57,15 @@ public class PaymentWebhook {
         return checkout.step(reserve).step(paid).pivot(ship);
     }
 
-    /** The webhook. Returns the HTTP status. A real one must first check the provider's signature of the body. */
+    /**
+     * The webhook for payments that have succeeded. Returns the HTTP status. A real one must first check the provider's
+     * signature of the body.
+     */
     static int receive(Coordkit kit, byte[] body) {
         try {
             Payment payment = JSON.read(body);
             // Providers repeat webhooks. So the payment's id commits in one transaction with the signal or the refund.
-            kit.inbox("payments").once(payment.id(), transaction -> {
+            kit.inbox("payments").once("succeeded " + payment.id(), transaction -> {
                 SignalOutcome outcome = kit.sagas().signal(transaction, payment.order(), PAID, payment);
                 if (outcome.isRejected()) {
                     refund(kit, transaction, payment); // it is too late, or the order has another payment

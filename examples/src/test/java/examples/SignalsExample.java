@@ -16,9 +16,12 @@ import io.coordkit.saga.SignalOutcome;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -33,9 +36,11 @@ abstract class SignalsExample {
 
     record Reminder(String text, Instant sendAt) {}
 
+    record Event(String type, String orderId, Payment payment) {}
+
     record Payment(String id, long cents) {}
 
-    static final SagaSignal<Payment> PAID = SagaSignal.named("paid", JacksonCodecs.of(Payment.class));
+    static final SagaSignal<Payment> PAID = SagaSignal.named("paid", JacksonCodecs.of(Payment.class), Payment::id);
 
     private final JdbcConnectionPool database =
             JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0", "", "");
@@ -68,15 +73,47 @@ abstract class SignalsExample {
         kit.outbox().send(connection, "refunds", null, PAID.codec(), payment);
     }
 
-    void onWebhook(String orderId, Payment payment) throws SQLException {
-        kit.inbox("payments").once(payment.id(), connection -> {
-            SignalOutcome outcome = kit.sagas().signal(connection, orderId, PAID, payment);
-            if (outcome.isRejected()) {
-                refund(connection, payment);
-            } else if (!outcome.isTaken()) {
-                throw new IllegalStateException("Not now: " + outcome); // the provider sends it again
+    void onWebhook(Event event) throws SQLException {
+        Payment payment = event.payment();
+        kit.inbox("payments").once(event.type() + " " + payment.id(), connection -> {
+            if (event.type().equals("failed")) {
+                mail(connection, "Please try another card"); // the saga still waits
+            } else if (event.type().equals("succeeded")) {
+                SignalOutcome outcome = kit.sagas().signal(connection, event.orderId(), PAID, payment);
+                if (outcome.isRejected()) {
+                    refund(connection, payment);
+                } else if (!outcome.isTaken()) {
+                    throw new IllegalStateException("Not now: " + outcome); // the provider sends it again
+                }
             }
         });
+    }
+
+    void move(String oldId, String newId, Reminder later) throws SQLException {
+        Optional<SagaRun> old = kit.sagas().find(oldId); // empty once the finished saga is deleted
+        kit.outbox().inTransaction(connection -> {
+            replaceReminderId(connection, oldId, newId); // your own row; throws unless it has oldId
+            kit.sagas().start(connection, reminder, newId, later);
+            if (old.isEmpty() || !old.get().cancel(connection, "Moved")) {
+                throw new IllegalStateException("The reminder has been sent"); // rolls everything back
+            }
+            return null;
+        });
+    }
+
+    private static void replaceReminderId(Connection connection, String oldId, String newId) throws SQLException {
+        try (PreparedStatement update =
+                connection.prepareStatement("UPDATE basket SET reminder = ? WHERE reminder = ?")) {
+            update.setString(1, newId);
+            update.setString(2, oldId);
+            if (update.executeUpdate() == 0) {
+                throw new IllegalStateException("Another request has moved the reminder");
+            }
+        }
+    }
+
+    private void paid(String paymentId) throws SQLException {
+        onWebhook(new Event("succeeded", "order-17", new Payment(paymentId, 1900)));
     }
 
     private void addShipment(Connection connection, Order shipped, Payment payment) throws SQLException {
@@ -109,21 +146,30 @@ abstract class SignalsExample {
 
     @Test
     void aPaymentShipsOnce_andASecondPaymentIsRefunded() throws Exception {
-        assertThatIllegalStateException()
-                .isThrownBy(() -> onWebhook("order-17", new Payment("pay-1", 1900)))
-                .withMessage("Not now: NO_SUCH_SAGA");
+        assertThatIllegalStateException().isThrownBy(() -> paid("pay-1")).withMessage("Not now: NO_SUCH_SAGA");
         kit.sagas().start(checkout, "order-17", order);
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(delivered).containsExactly("reserved");
 
-        onWebhook("order-17", new Payment("pay-1", 1900));
+        paid("pay-1");
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(delivered).containsExactly("reserved", "teapot for 1900");
 
-        onWebhook("order-17", new Payment("pay-1", 1900));
-        onWebhook("order-17", new Payment("pay-2", 1900));
+        paid("pay-1");
+        paid("pay-2");
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(delivered).containsExactly("reserved", "teapot for 1900", "refund pay-2");
+    }
+
+    @Test
+    void aPaymentThatFailsAndThenSucceeds_ships() throws Exception {
+        kit.sagas().start(checkout, "order-17", order);
+
+        onWebhook(new Event("failed", "order-17", new Payment("pay-1", 1900)));
+        paid("pay-1");
+
+        kit.awaitIdle(Duration.ofMinutes(1));
+        assertThat(delivered).containsExactlyInAnyOrder("reserved", "Please try another card", "teapot for 1900");
     }
 
     @Test
@@ -142,6 +188,9 @@ abstract class SignalsExample {
                     .isThrownBy(
                             () -> withoutDefinition.sagas().signal("order-17", wider, new Wider("pay-1", 1900, "EUR")))
                     .withMessageContaining("another format");
+            SagaSignal<Wider> identified = SagaSignal.named("paid", wider.codec(), Wider::id);
+            assertThat(withoutDefinition.sagas().signal("order-17", identified, new Wider("pay-1", 1900, "EUR")))
+                    .isEqualTo(SignalOutcome.REPEATED);
         }
     }
 
@@ -191,10 +240,10 @@ abstract class SignalsExample {
     void aLatePayment_isRefundedOnce() throws Exception {
         SagaRun run = kit.sagas().start(checkout, "order-17", order);
         run.endWait("paid"); // the 30 minutes are over
-        onWebhook("order-17", new Payment("pay-1", 1900));
+        onWebhook(new Event("succeeded", "order-17", new Payment("pay-1", 1900)));
         kit.awaitIdle(Duration.ofMinutes(1));
 
-        onWebhook("order-17", new Payment("pay-1", 1900));
+        paid("pay-1");
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(run.status().state()).isEqualTo(SagaState.COMPENSATED);
         assertThat(delivered).containsExactlyInAnyOrder("reserved", "released", "refund pay-1");
@@ -206,7 +255,8 @@ abstract class SignalsExample {
         kit.sagas().start(reminder, "remind-16", new Reminder("Your parcel is waiting", tomorrow));
 
         kit.sagas().start(reminder, "remind-17", new Reminder("Your basket is waiting", tomorrow));
-        boolean isCancelled = kit.sagas().find("remind-17").orElseThrow().cancel("The customer has ordered");
+        Optional<SagaRun> run = kit.sagas().find("remind-17"); // empty once the finished saga is deleted
+        boolean isCancelled = run.isPresent() && run.get().cancel("The customer has ordered");
 
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(isCancelled).isTrue();
@@ -214,5 +264,28 @@ abstract class SignalsExample {
         kit.sagas().find("remind-16").orElseThrow().endWait("wait");
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(delivered).containsExactly("Your parcel is waiting");
+    }
+
+    @Test
+    void aReminder_isMovedOnce_unlessItHasBeenSent() throws Exception {
+        try (Connection connection = database.getConnection();
+                Statement sql = connection.createStatement()) {
+            sql.execute("CREATE TABLE basket (reminder VARCHAR(64)) AS VALUES ('first')");
+        }
+        Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+        kit.sagas().start(reminder, "first", new Reminder("first", tomorrow));
+
+        move("first", "second", new Reminder("second", tomorrow));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> move("first", "twice", new Reminder("twice", Instant.EPOCH)));
+        kit.sagas().find("second").orElseThrow().endWait("wait");
+        kit.awaitIdle(Duration.ofMinutes(1));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> move("second", "late", new Reminder("late", Instant.EPOCH)))
+                .withMessage("The reminder has been sent");
+
+        kit.awaitIdle(Duration.ofMinutes(1));
+        assertThat(delivered).containsExactly("second");
+        assertThat(kit.sagas().find("first").orElseThrow().status().state()).isEqualTo(SagaState.COMPENSATED);
     }
 }

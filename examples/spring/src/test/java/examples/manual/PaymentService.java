@@ -27,7 +27,7 @@ class PaymentService {
 
     @Transactional
     public void onWebhook(String orderId, String paymentId) throws SQLException {
-        inbox.once(paymentId, connection -> {
+        inbox.once("succeeded " + paymentId, connection -> {
             SignalOutcome outcome = sagas.signalInTransaction(orderId, PAID, paymentId);
             if (outcome.isRejected()) {
                 outbox.send("refunds", null, Codec.text(), paymentId);

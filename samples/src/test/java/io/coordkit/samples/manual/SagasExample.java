@@ -1,5 +1,6 @@
 package io.coordkit.samples.manual;
 
+import java.util.Optional;
 import io.coordkit.Coordkit;
 import io.coordkit.ServiceAccess;
 import io.coordkit.saga.KeyGuarantee;
@@ -70,7 +71,8 @@ abstract class SagasExample {
             show("Your parcel is " + run.result(ship).orElseThrow());
         }
 
-        if (!sagas.find("order-16").orElseThrow().cancel("The customer has called")) {
+        Optional<SagaRun> earlier = sagas.find("order-16"); // empty once the finished saga is deleted
+        if (earlier.isEmpty() || !earlier.get().cancel("The customer has called")) {
             show("It is too late to cancel");
         }
     }
