@@ -70,8 +70,10 @@ public interface SagaAdmin extends AutoCloseable {
      * <p>An aborted saga stays aborted. The original call may still be on its way. If it succeeds after you have
      * settled it, the saga needs attention again.
      *
-     * @param tookEffect true if the call took effect, or its work was done by hand. The saga continues after it. False
-     *     if it has no effect, or was undone by hand. If the saga still needs the call, it repeats it with a new key
+     * @param tookEffect true marks the call as done, so that it does not run again. Pass true if the call or you have
+     *     done its work. That includes a compensation whose refund you have made by hand. False runs the call again,
+     *     with a new key, so pass it only if none of the call's work exists. In an aborted saga, an action never runs
+     *     again: true compensates it, and false does not
      * @throws IllegalArgumentException if {@code tookEffect} is true for an action that has a result in the registered
      *     definition. Use the method with a {@code result} then
      * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false

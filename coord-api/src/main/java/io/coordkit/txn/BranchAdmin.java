@@ -57,7 +57,8 @@ public interface BranchAdmin {
      *       service gets a new idempotency key.
      * </ul>
      *
-     * @param tookEffect true if the call took effect, or its work was done by hand
+     * @param tookEffect true marks the call as done, so that it does not run again. Pass true if the call or you have
+     *     done its work. That includes a cancel whose reservation you have released by hand
      * @throws IllegalArgumentException if {@code tookEffect} is true for a try whose result the participant needs. Use
      *     the method with a {@code result} then
      */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * with its command. Immutable.
  *
  * @param heading the name of the advice in the output of {@code coordctl}; may be empty
+ * @param label the name of a {@link SettleChoice}, which people read in place of the heading; empty for other advice
  * @param text one or more sentences, without the last full stop. It names no command
  * @param action the console's action that follows the advice; empty if there is none
  * @param command does the same in a shell; empty if there is none
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record Advice(
         Role role,
         String heading,
+        String label,
         String text,
         String action,
         String command,
@@ -58,11 +60,11 @@ public record Advice(
     }
 
     public static Advice of(Role role, String heading, String text) {
-        return new Advice(role, heading, text, "", "", "", null);
+        return new Advice(role, heading, "", text, "", "", "", null);
     }
 
     public Advice by(String newAction, String newCommand) {
-        return new Advice(role, heading, text, newAction, newCommand, commandHint, next);
+        return new Advice(role, heading, label, text, newAction, newCommand, commandHint, next);
     }
 
     public Advice by(String newCommand) {
@@ -70,11 +72,16 @@ public record Advice(
     }
 
     public Advice hint(String hint) {
-        return new Advice(role, heading, text, action, command, hint, next);
+        return new Advice(role, heading, label, text, action, command, hint, next);
     }
 
     public Advice at(Item item) {
-        return new Advice(role, heading, text, action, command, commandHint, item);
+        return new Advice(role, heading, label, text, action, command, commandHint, item);
+    }
+
+    /** Returns the {@link #line} after its label, for a place that does not show the label otherwise. */
+    public String labelledLine() {
+        return label.isEmpty() ? line() : label + ": " + line();
     }
 
     /** Returns one line that ends with the command. */

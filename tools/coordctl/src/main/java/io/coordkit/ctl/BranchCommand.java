@@ -5,15 +5,18 @@ import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.BranchSection;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.SettleChoice;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** The commands for the branches in a participant's database. Both kinds of participants have the same ones. */
 @Command(
@@ -123,10 +126,15 @@ abstract class BranchCommand {
         }
     }
 
-    @Command(name = "settle", description = "Say what has happened to a stopped call. Needs --if-revision.")
+    @Command(name = "settle", description = "Choose what Coordkit does next with a stopped call. Needs --if-revision.")
     static final class Settle extends Change {
         @Mixin
         private final SettleOptions settlement = new SettleOptions();
+
+        @Spec
+        void explain(CommandSpec command) {
+            SettleOptions.explain(command, SettleChoice.ofBranches());
+        }
 
         @Override
         public int run(CommandContext call) throws InterruptedException {

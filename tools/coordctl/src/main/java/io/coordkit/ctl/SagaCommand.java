@@ -5,6 +5,7 @@ import io.coordkit.console.internal.SagaSection;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.SettleChoice;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,8 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Groups the commands for sagas. */
 @Command(
@@ -123,7 +126,7 @@ final class SagaCommand {
         @Option(
                 names = "--checked",
                 description =
-                        "Say that the call has no effect so far. Needs one id and --reason. Prefer the command that saga show prints.")
+                        "Run the call again, even if that could do its work twice. Needs one id and --reason. Prefer the command that saga show prints.")
         private boolean checked;
 
         @Option(names = "--reason", paramLabel = "TEXT", description = "Why. The saga keeps it with your name.")
@@ -192,7 +195,7 @@ final class SagaCommand {
     @Command(
             name = "settle",
             description = {
-                "Say what has happened to the call of a saga that needs attention.",
+                "Choose what Coordkit does next with the stopped call of a saga.",
                 "First run saga show, which names the call and prints this command. Then check the call."
             })
     static final class Settle implements Subcommand {
@@ -201,6 +204,11 @@ final class SagaCommand {
 
         @Mixin
         private final SettleOptions settlement = new SettleOptions();
+
+        @Spec
+        void explain(CommandSpec command) {
+            SettleOptions.explain(command, SettleChoice.ofSagas());
+        }
 
         @Override
         public int run(CommandContext call) throws InterruptedException {

@@ -125,7 +125,13 @@ final class SectionPrinter {
         guide.stream()
                 .flatMap(known -> known.advice().stream())
                 .filter(advice -> !advice.heading().isEmpty())
-                .forEach(advice -> all.put(advice.heading(), advice.line()));
+                .forEach(advice -> {
+                    if (isJson() || advice.label().isEmpty()) {
+                        all.put(advice.heading(), advice.labelledLine());
+                    } else {
+                        all.put(advice.label(), advice.line());
+                    }
+                });
         Optional.ofNullable(detail.runbook())
                 .filter(any -> !isJson())
                 .ifPresent(entry -> all.put("runbook", entry.see()));

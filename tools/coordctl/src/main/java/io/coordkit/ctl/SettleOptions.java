@@ -2,17 +2,20 @@ package io.coordkit.ctl;
 
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.SettleChoice;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options by which an operator says what has happened to a call, as a mixin. */
+/** The options by which an operator chooses what Coordkit does next with a call, as a mixin. */
 final class SettleOptions {
-    @Option(names = "--took-effect", description = "The call took effect, or you have done its work by hand.")
+    @Option(names = "--took-effect", description = "For most calls: " + SettleChoice.CONTINUE + ". See below.")
     private boolean tookEffect;
 
-    @Option(names = "--no-effect", description = "The call has no effect, or you have undone it by hand.")
+    @Option(names = "--no-effect", description = "For most calls: " + SettleChoice.RUN_AGAIN + ". See below.")
     private boolean noEffect;
 
     @Option(
@@ -24,6 +27,15 @@ final class SettleOptions {
     @Option(names = "--result-file", paramLabel = "FILE", description = "As --result, but with all bytes of this file.")
     private @Nullable Path file;
 
+    /** Ends the help of a command with what each option does for each kind of call. */
+    static void explain(CommandSpec command, List<SettleChoice> choices) {
+        String[] paragraphs = choices.stream()
+                .map(choice -> "%n" + choice.call() + ", " + choice.flag() + ": " + choice.label() + "%n"
+                        + choice.text() + ".")
+                .toArray(String[]::new);
+        command.usageMessage().footer(paragraphs);
+    }
+
     /** Returns the name of the chosen action. */
     String action() {
         if (tookEffect == noEffect) {
@@ -34,7 +46,7 @@ final class SettleOptions {
 
     Optional<Payload> result() {
         if (noEffect && (text != null || file != null)) {
-            throw new IllegalArgumentException("Only a call that took effect has a result");
+            throw new IllegalArgumentException("Only a call that is settled with --took-effect has a result");
         }
         return new EnteredValue("result", "the call's result", Payload.MAX_BYTES).read(text, file);
     }

@@ -9,6 +9,7 @@ import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.internal.SettleChoice;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -75,9 +76,49 @@ class SagaAdviceTest extends SagaOperator {
         if (refundsByHand) {
             provider.pay("by hand", -15);
         }
+        assertThat(advice(TOOK_EFFECT)).contains(SettleChoice.COMPENSATION_DONE.text());
+        assertThat(advice(NO_EFFECT)).contains(SettleChoice.COMPENSATION_AGAIN.text());
+        assertThat(ctl("saga show o -o json").out()).contains("\"if it took effect\":", "\"if it has no effect\":");
         follow(refundsByHand ? TOOK_EFFECT : NO_EFFECT);
         awaitEnd(SagaState.COMPENSATED);
         assertThat(provider.paid).hasValue(0);
+        assertThat(booked()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void actionOfAnAbortedSaga_isRefundedOnce(boolean refundsByHand) {
+        provider.losesAnswers = true;
+        start(order.step(charge()));
+        awaitListed();
+        follow("if that cannot help");
+        follow("to undo the saga");
+        provider.losesAnswers = false;
+
+        if (refundsByHand) {
+            provider.pay("by hand", -15);
+            follow("Do not compensate it");
+        } else {
+            follow("Compensate it", "--result=R15");
+        }
+        awaitEnd(SagaState.COMPENSATED);
+        assertThat(provider.paid).hasValue(0);
+    }
+
+    @Test
+    void remoteActionOfAnAbortedSaga_isLeftToTheParticipant() {
+        inTheMiddle = "SELECT missing";
+        start(order.step(booking(true)));
+        awaitListed();
+        follow("if that cannot help");
+        follow(TOOK_EFFECT, "--result=surplus");
+        awaitListed();
+        ctl("saga cancel o --reason=x").expect(ExitCode.DONE);
+        awaitListed();
+
+        follow("Leave it to the participant");
+
+        awaitEnd(SagaState.COMPENSATED);
         assertThat(booked()).isZero();
     }
 
@@ -92,7 +133,7 @@ class SagaAdviceTest extends SagaOperator {
         assertThat(sagas.admin().versions().get(0).needingAttention()).isOne();
         assertThat(advice(WHAT)).contains("Undo it by hand");
         provider.pay("by hand", -15);
-        follow(NO_EFFECT);
+        follow("Dismiss the late call");
         awaitEnd(SagaState.COMPLETED);
         assertThat(sagas.admin().versions()).isEmpty();
         assertThat(provider.paid).hasValue(15);
@@ -149,7 +190,7 @@ class SagaAdviceTest extends SagaOperator {
         byHand("DELETE FROM coordkit_saga_guard");
         follow("if that cannot help");
         assertThat(ctl("saga cancel o --reason=x").out()).contains("stays stopped");
-        follow(NO_EFFECT);
+        follow("Do not compensate it");
         assertThat(awaitListed()).contains("its guard row is missing");
         assertThat(booked()).isEqualTo(10);
 
@@ -174,7 +215,7 @@ class SagaAdviceTest extends SagaOperator {
         TxnShop.await("the late success", () -> !show().isRetrySafe());
         assertThat(awaitListed()).contains("after an operator settled it");
         assertThat(advice(WHAT)).contains("unless it is the only effect");
-        follow(NO_EFFECT);
+        follow("Dismiss the late call");
 
         assertThat(ctl("saga retry --name order").out()).doesNotContain("is retried");
         assertThat(advice("to resume")).contains("Only if nobody has done or undone work by hand");

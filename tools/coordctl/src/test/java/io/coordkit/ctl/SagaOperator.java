@@ -14,6 +14,7 @@ import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import io.coordkit.txn.saga.SqlSagas;
 import java.io.IOException;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 /** An application with the saga "o", and the means to run the commands that {@code saga show} prints for it. */
 abstract class SagaOperator {
     static final String WHAT = "what to do";
-    static final String TOOK_EFFECT = "if it took effect";
-    static final String NO_EFFECT = "if it has no effect";
+    static final String TOOK_EFFECT = SettleChoice.CONTINUE;
+    static final String NO_EFFECT = SettleChoice.RUN_AGAIN;
     static final Duration DAY = Duration.ofDays(1);
     static final ParticipantType<String, Void> LEDGER = ParticipantType.of("ledger", Codec.text());
 

@@ -105,7 +105,7 @@ class SagaSignalCommandTest extends SagaOperator {
         assertThat(awaitListed()).contains("The signal's value is refused");
         assertThat(offered()).containsExactly("signal", "discard", "cancel", "abandon");
         assertThat(bars()).containsExactly("paid: signal STOPPED 0", "ship: action OPEN 1");
-        follow("to discard it");
+        follow("Discard the value");
         TxnShop.await("the new wait", () -> show().waitsFor().isPresent());
         send("if the signal is lost", "eleven");
         awaitListed();

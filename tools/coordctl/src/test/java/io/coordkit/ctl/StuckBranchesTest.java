@@ -97,11 +97,11 @@ class StuckBranchesTest extends BranchCases {
 
     @ParameterizedTest
     @CsvSource({
-        "H2, TRY, false, If nothing is reserved",
-        "MARIADB, TRY, true, If exactly one whole reservation exists",
-        "POSTGRESQL, CONFIRM, false, If the reservation is still open",
+        "H2, TRY, false, if nothing is reserved",
+        "MARIADB, TRY, true, if exactly one whole reservation exists",
+        "POSTGRESQL, CONFIRM, false, Run it again",
         "H2, CONFIRM, true, work is done exactly once",
-        "H2, CANCEL, false, If the reservation is still open"
+        "H2, CANCEL, false, Run it again"
     })
     void aStoredError(Store store, Operation failing, boolean tookEffect, String finding) throws Exception {
         provider.failNext(failing, tookEffect);
@@ -160,7 +160,7 @@ class StuckBranchesTest extends BranchCases {
     void aLateConfirm_thatIsTheOnlyOne() throws Exception {
         Coordkit kit = outage(CONFIRM);
         Runnable arrive = delayedRepeat();
-        follow(stopped(), "If the reservation is still open");
+        follow(stopped(), "Run it again");
         arrive.run();
 
         assertEnds(kit, follow(listed(), "done exactly once"), CONFIRM);
@@ -170,7 +170,7 @@ class StuckBranchesTest extends BranchCases {
     void aLateConfirm_thatChargesAgain() throws Exception {
         Coordkit kit = outage(CONFIRM);
         Runnable arrive = delayedRepeat();
-        assertEnds(kit, follow(stopped(), "If the reservation is still open"), CONFIRM);
+        assertEnds(kit, follow(stopped(), "Run it again"), CONFIRM);
         arrive.run();
 
         Ctl shown = listed();
@@ -185,7 +185,7 @@ class StuckBranchesTest extends BranchCases {
     void aLateTry_afterTheAbort() throws Exception {
         Coordkit kit = outage(TRY);
         Runnable arrive = delayedRepeat();
-        assertEnds(kit, follow(stopped(), "If nothing is reserved"), TRY);
+        assertEnds(kit, follow(stopped(), "if nothing is reserved"), TRY);
         arrive.run();
 
         assertEndsWithACancelByHand(kit, "succeeded after the branch was settled");
@@ -210,7 +210,7 @@ class StuckBranchesTest extends BranchCases {
         assertThat(shown.out()).contains(problem, service.keys().get(0));
         assertThat(service.openAuthorisations()).isOne();
         service.cancel("by hand", "", "authorisation-1");
-        follow(shown, "Make sure by hand that nothing is reserved");
+        follow(shown, "nothing is reserved");
         assertEnded(kit, TRY);
     }
 
@@ -236,7 +236,7 @@ class StuckBranchesTest extends BranchCases {
         Ctl shown = follow(transaction, "participant's settings");
         assertThat(shown.out()).isEqualTo(listed().out()).doesNotContain("outside retry");
 
-        assertEnds(kit, follow(shown, "If the reservation is still open"), CONFIRM);
+        assertEnds(kit, follow(shown, "Run it again"), CONFIRM);
     }
 
     @Test

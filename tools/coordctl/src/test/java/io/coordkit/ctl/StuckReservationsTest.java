@@ -145,7 +145,7 @@ class StuckReservationsTest extends BranchCases {
         Ctl shown = stopped();
         byHand(take(CANCEL), put(CANCEL));
 
-        assertEnds(kit, follow(shown, "If nothing is reserved"), CANCEL);
+        assertEnds(kit, follow(shown, "if nothing is reserved"), CANCEL);
     }
 
     @ParameterizedTest

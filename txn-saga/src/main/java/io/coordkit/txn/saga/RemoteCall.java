@@ -74,7 +74,7 @@ final class RemoteCall {
                         .stop(
                                 Attention.GUARD_IN_DOUBT,
                                 "An operator has settled this step's action. If the participant had done that action itself, it has now"
-                                        + " undone it. Undo what was done by hand, if anything, and settle the compensation");
+                                        + " undone it. Undo what was done by hand, if anything, and mark the compensation as done");
     }
 
     private <T> T await(Supplier<CompletionStage<T>> send) {

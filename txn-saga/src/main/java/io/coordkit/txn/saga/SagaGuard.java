@@ -167,8 +167,8 @@ final class SagaGuard {
             throw new RefusedException(
                     BranchReply.Code.HEURISTIC,
                     "The action took effect, but its guard row is missing, so nothing was undone. Move or restore the"
-                            + " rows of " + SagaGuardTable.NAME + ", and retry. Or undo the action by hand, and settle"
-                            + " the compensation. " + call);
+                            + " rows of " + SagaGuardTable.NAME + ", and retry. Or undo the action by hand, and mark"
+                            + " the compensation as done. " + call);
         }
         return row;
     }

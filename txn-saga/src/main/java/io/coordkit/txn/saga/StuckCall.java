@@ -46,13 +46,13 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
 
     private Optional<String> objection(boolean tookEffect) {
         if (isLate()) {
-            return Optional.of("A call has succeeded late. Undo it, unless it is the only effect and you have reported"
-                            + " that effect. Then settle it as having no effect")
+            return Optional.of("A call has succeeded late. Remove any surplus effect by hand, and then dismiss the late"
+                            + " call with --no-effect")
                     .filter(text -> tookEffect);
         }
         if (isUnreadable()) {
             return Optional.of("Send the signal again with a correct value. Only if it stands for nothing,"
-                            + " settle it as having no effect")
+                            + " discard the value with --no-effect")
                     .filter(text -> tookEffect);
         }
         if (hasNoCall()) {
@@ -62,7 +62,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
             return Optional.empty();
         }
         if (row.attention == Attention.GUARD_IN_DOUBT) {
-            return Optional.of("The participant cannot undo the rest. Do that by hand, and settle it as done")
+            return Optional.of("The participant cannot undo the rest. Do that by hand, and mark the call as done")
                     .filter(text -> isCompensation());
         }
         return Optional.of("Only the participant's guard knows that a call has no effect, and never will. Retry or"

@@ -44,7 +44,8 @@ class MovedParticipantTest extends StuckSagas {
 
             SagaDetails stopped =
                     await(saga -> saga.needsAttention() || saga.state().isFinished());
-            assertThat(stopped.lastError()).contains("guard row is missing", "and retry", "settle the compensation");
+            assertThat(stopped.lastError())
+                    .contains("guard row is missing", "and retry", "mark the compensation as done");
             assertThat(stopped.isRetrySafe())
                     .as("an operator may be refunding by hand")
                     .isFalse();

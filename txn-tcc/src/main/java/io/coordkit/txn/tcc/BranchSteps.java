@@ -5,6 +5,7 @@ import static io.coordkit.txn.tcc.BranchAdvice.name;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.Advice.Role;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
@@ -71,32 +72,22 @@ final class BranchSteps {
                                 + " is over. Then look up all keys at the service"
                         : "Compare your data with what the " + name(call) + " should have done");
         if (call == Operation.TRY && branch.end().equals(Optional.of(Operation.CANCEL))) {
-            check("The transaction has aborted. If the try took effect, Coordkit cancels it after your report");
+            check("The transaction has aborted. If you mark the try as done, Coordkit cancels its reservation");
         }
         if (branch.notes().stop == Stop.LATE_SUCCESS) {
             check("If an effect exists twice, undo that of the late call by hand");
         }
-        if (hasChoice) {
-            check(workByHand(call));
-        }
-        String start = hasChoice ? "If " : "Make sure by hand that ";
-        String settle = hasChoice ? ", settle it" : ". Then settle it";
+        check(hasChoice ? workByHand(call) : "Only one choice is possible. Make sure by hand that its condition holds");
         if (branch.canSettle(true)) {
-            Advice tookEffect = Advice.of(Role.REPORT, "", start + effect(call) + settle);
             steps.add(
                     branch.takesResult()
-                            ? tookEffect
-                                    .by(Advice.TOOK_EFFECT, command("settle", "--took-effect --result RESULT"))
+                            ? choice(SettleChoice.of(call, true), " --result RESULT")
                                     .hint("RESULT is the try's result, as the participant's codec writes it. For bytes,"
                                             + " use --result-file. Leave it out if the participant has no results")
-                            : tookEffect.by(Advice.TOOK_EFFECT, command("settle", "--took-effect")));
+                            : choice(SettleChoice.of(call, true), ""));
         }
         if (branch.canSettle(false)) {
-            String none = call == Operation.TRY
-                    ? effect(Operation.CANCEL)
-                    : "the reservation is still open, and the " + name(call) + " shall be sent anew";
-            steps.add(Advice.of(Role.REPORT, "", start + none + settle)
-                    .by(Advice.NO_EFFECT, command("settle", "--no-effect")));
+            steps.add(choice(SettleChoice.of(call, false), ""));
         }
         steps.add(retryTransaction(Role.AFTERWARDS, "Afterwards, if the transaction needs attention, retry it"));
         if (branch.canRetry()) {
@@ -128,12 +119,8 @@ final class BranchSteps {
                 : undo + ". If a new " + name(call) + " would fail too, do its work by hand or in another way";
     }
 
-    private static String effect(Operation call) {
-        return switch (call) {
-            case CONFIRM -> "the confirm's work is done exactly once, and nothing else is reserved";
-            case CANCEL -> "nothing is reserved";
-            default -> "exactly one whole reservation exists";
-        };
+    private Advice choice(SettleChoice choice, String moreOptions) {
+        return choice.advice(Role.REPORT, "", command("settle", choice.flag() + moreOptions));
     }
 
     private String command(String verb, String... choice) {

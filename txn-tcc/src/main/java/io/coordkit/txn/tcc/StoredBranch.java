@@ -112,7 +112,7 @@ record StoredBranch(
 
     @Override
     public List<String> advice() {
-        return advices().stream().map(Advice::line).toList();
+        return advices().stream().map(Advice::labelledLine).toList();
     }
 
     @Override

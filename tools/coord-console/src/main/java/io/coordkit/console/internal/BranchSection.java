@@ -8,6 +8,7 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.BranchAdmins;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
@@ -90,8 +91,8 @@ public final class BranchSection implements Section, StoredValues {
                 SettleActions.stop(),
                 new Action(
                         RETRY, "Resume", "Repeats the same call. If you have changed data, settle it instead.", false),
-                SettleActions.tookEffect("A confirm or a cancel ends the branch. After a try, the log decides."),
-                SettleActions.noEffect("A confirm or a cancel is sent anew. A try ends the branch as cancelled."));
+                SettleActions.tookEffect(),
+                SettleActions.noEffect());
     }
 
     /** A position is the number of an admin, a space, and the last id of that admin. */
@@ -188,9 +189,17 @@ public final class BranchSection implements Section, StoredValues {
         }
         return new ActionResult(
                 Kind.DONE,
-                name + (order.action().equals(RETRY) ? "is retried" : "is settled")
+                name + outcome(order.action(), seen.get(0).branch())
                         + ". If its transaction needs attention, run with the coordinator's settings: "
                         + TxnCommands.retry(seen.get(0).branch().gid()));
+    }
+
+    private static String outcome(String action, BranchDetails before) {
+        if (action.equals(RETRY)) {
+            return "is retried";
+        }
+        SettleChoice choice = SettleChoice.of(before.call().orElseThrow(), action.equals(Advice.TOOK_EFFECT));
+        return "is settled. " + choice.next();
     }
 
     private static boolean carryOut(ActionRequest order, Found found) {

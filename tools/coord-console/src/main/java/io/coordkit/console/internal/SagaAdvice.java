@@ -91,12 +91,7 @@ final class SagaAdvice {
         if (SagaWaits.isUnreadable(saga)) {
             return List.of(
                     signal(saga, Role.RECOMMENDED, WHAT_TO_DO, "Send the signal again with a correct value"),
-                    Advice.of(
-                                    Role.OTHER,
-                                    "to discard it",
-                                    "Only if the signal stands for nothing, for example because it was sent by mistake."
-                                            + " The saga neither uses nor compensates a discarded value")
-                            .by(SagaSection.DISCARD, settle(saga, "--no-effect")));
+                    SagaChoices.advice(saga, false));
         }
         String byHand =
                 "If the sender cannot repeat a lost signal, send it by hand. First check that the payment or other event has happened";
@@ -162,19 +157,17 @@ final class SagaAdvice {
                     Advice.of(
                             Role.CHECK,
                             WHAT_TO_DO,
-                            "Check the late call. Undo it by hand, unless it is the only effect and you have reported"
-                                    + " that effect"),
-                    noEffect(saga, "No surplus effect remains"));
+                            "Check the late call. Undo it by hand, unless it is the only effect and you have marked the"
+                                    + " call as done"),
+                    SagaChoices.advice(saga, false));
         }
         List<Advice> advice = new ArrayList<>();
         advice.add(Advice.of(Role.CHECK, WHAT_TO_DO, check(saga, call)));
         stillRunning(saga).ifPresent(text -> advice.add(Advice.of(Role.CHECK, "if it has timed out", text)));
-        advice.add(
-                Advice.of(Role.REPORT, "if it took effect", "The call took effect, or you have done its work by hand")
-                        .by(Advice.TOOK_EFFECT, settle(saga, "--took-effect"))
-                        .hint(call.isCompensation() ? "" : "If the step has a result, add --result TEXT"));
+        advice.add(SagaChoices.advice(saga, true)
+                .hint(call.isCompensation() ? "" : "If the step has a result, add --result TEXT"));
         if (call.canSettle(false)) {
-            advice.add(noEffect(saga, "The call has no effect, or you have undone it by hand"));
+            advice.add(SagaChoices.advice(saga, false));
         }
         return advice;
     }
@@ -192,18 +185,11 @@ final class SagaAdvice {
                                 + " the saga, because a repeat cannot take effect twice");
     }
 
-    private static Advice noEffect(SagaDetails saga, String text) {
-        return Advice.of(Role.REPORT, "if it has no effect", text).by(Advice.NO_EFFECT, settle(saga, "--no-effect"));
-    }
-
     private static String check(SagaDetails saga, SagaDetails.Call call) {
-        String check = "Wait until the " + (call.isCompensation() ? "compensation" : "action") + " of step '"
+        return "Wait until the " + (call.isCompensation() ? "compensation" : "action") + " of step '"
                 + saga.step().orElse("") + "' no longer runs, and check its effects"
-                + (call.key().isEmpty() ? "" : ", for key " + call.key());
-        return !call.isCompensation() && !saga.abortCause().isEmpty()
-                ? check + ". The saga compensates an action that took effect. So if you undo it by hand, it has no"
-                        + " effect"
-                : check;
+                + (call.key().isEmpty() ? "" : ", for key " + call.key())
+                + ". If only a part of its work is done, do the rest by hand";
     }
 
     /**
@@ -234,9 +220,5 @@ final class SagaAdvice {
 
     private static String change(String verb, SagaDetails saga) {
         return TxnCommands.saga(verb, saga.id(), "--reason TEXT");
-    }
-
-    private static String settle(SagaDetails saga, String outcome) {
-        return TxnCommands.saga("settle", saga.id(), outcome, "--if-revision " + saga.revision(), "--reason TEXT");
     }
 }

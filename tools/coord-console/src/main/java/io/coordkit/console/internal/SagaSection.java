@@ -8,6 +8,7 @@ import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
@@ -26,7 +27,7 @@ public final class SagaSection implements Section, StoredValues {
     public static final String ABANDON = "abandon";
     public static final String SIGNAL = "signal";
 
-    /** Settles the unreadable value of a signal as having no effect. */
+    /** Settles the unreadable value of a signal, as {@link Advice#NO_EFFECT} does. */
     static final String DISCARD = "discard";
 
     /** The retry of a stopped saga. It is never done for many at once, because an operator may be doing their work. */
@@ -93,20 +94,15 @@ public final class SagaSection implements Section, StoredValues {
                 SettleActions.stop(),
                 new Action(RESUME, "Resume", "Repeats the stopped call. If you have done its work, settle it.", false),
                 new Action(RETRY_CHECKED, "Ask again", "Sends the compensation to the participant once more.", false),
-                SettleActions.tookEffect("The saga continues after that call."),
-                SettleActions.noEffect("If the saga still needs that call, it repeats it with a new key."
-                        + " After a late success, this only says that no surplus effect remains."),
+                SettleActions.tookEffect(),
+                SettleActions.noEffect(),
                 new Action(
                         SIGNAL,
                         "Send the signal",
                         "The saga takes your value as if the application had sent it. This cannot be taken back.",
                         false,
                         true),
-                new Action(
-                        DISCARD,
-                        "Discard the value",
-                        "Deletes the signal's value. Unless the saga has aborted, it waits for the signal again.",
-                        false),
+                new Action(DISCARD, SettleChoice.SIGNAL_DISCARDED.label(), "", false),
                 new Action(
                         CANCEL,
                         "Cancel the saga",
@@ -237,10 +233,7 @@ public final class SagaSection implements Section, StoredValues {
                             "has the signal '" + saga.step().orElse("") + "'. To see how it continues, run: "
                                     + TxnCommands.saga("show", id));
                 case Advice.TOOK_EFFECT, Advice.NO_EFFECT, DISCARD ->
-                    done(
-                            settle(sagas, order),
-                            id,
-                            "is settled. To see how it continues, run: " + TxnCommands.saga("show", id));
+                    done(settle(sagas, order), id, settled(saga, action));
                 case CANCEL -> done(sagas.cancel(id, saga.revision(), who, why), id, cancelled(saga, sagas.show(id)));
                 case ABANDON ->
                     done(
@@ -257,6 +250,11 @@ public final class SagaSection implements Section, StoredValues {
         } catch (IllegalStateException e) { // also if the pivot has begun meanwhile, which keeps the revision
             return new ActionResult(Kind.REFUSED, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static String settled(SagaDetails before, String action) {
+        SettleChoice choice = SagaChoices.of(before, action.equals(Advice.TOOK_EFFECT));
+        return "is settled. " + choice.next() + ". See: " + TxnCommands.saga("show", before.id());
     }
 
     /** By the time of the second look, a compensation may already have run and failed. */

@@ -2,8 +2,9 @@ package io.coordkit.console.internal;
 
 import io.coordkit.console.internal.Section.Action;
 import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.SettleChoice;
 
-/** The actions by which an operator ends a call: stop it, check its effect, and then say what has happened. */
+/** The actions by which an operator ends a call: stop it, check its effect, and choose what Coordkit does next. */
 final class SettleActions {
     private SettleActions() {}
 
@@ -16,22 +17,12 @@ final class SettleActions {
                 false);
     }
 
-    /** @param follows what Coordkit does next */
-    static Action tookEffect(String follows) {
-        return new Action(
-                Advice.TOOK_EFFECT,
-                "It took effect",
-                "You have checked that the call took effect, or have done its work by hand. " + follows,
-                false,
-                true);
+    /** The page of an item takes the words for this action and the next one from the {@link SettleChoice} for its call. */
+    static Action tookEffect() {
+        return new Action(Advice.TOOK_EFFECT, SettleChoice.CONTINUE, "", false, true);
     }
 
-    /** @param follows what Coordkit does next */
-    static Action noEffect(String follows) {
-        return new Action(
-                Advice.NO_EFFECT,
-                "It has no effect",
-                "You have checked that the call has no effect, or have undone it by hand. " + follows,
-                false);
+    static Action noEffect() {
+        return new Action(Advice.NO_EFFECT, SettleChoice.RUN_AGAIN, "", false);
     }
 }

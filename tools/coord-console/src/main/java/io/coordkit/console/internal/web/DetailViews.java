@@ -95,11 +95,19 @@ final class DetailViews {
     private static Map<String, Object> advice(Advice advice) {
         Advice.Item next = advice.next();
         return Map.of(
-                "role", advice.role(),
-                "text", text(advice.text()),
-                "action", advice.action(),
-                "command", advice.command(),
-                "hint", advice.commandHint(),
-                "next", next == null ? Map.of() : Map.of("section", next.section(), "key", next.key()));
+                "role",
+                advice.role(),
+                "label",
+                advice.label(),
+                "text",
+                text(advice.text()),
+                "action",
+                advice.action(),
+                "command",
+                advice.command(),
+                "hint",
+                advice.commandHint(),
+                "next",
+                next == null ? Map.of() : Map.of("section", next.section(), "key", next.key()));
     }
 }

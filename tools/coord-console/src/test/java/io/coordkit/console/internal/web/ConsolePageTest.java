@@ -16,6 +16,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.io.IOException;
@@ -142,7 +143,7 @@ class ConsolePageTest extends InBrowser {
 
             browser.await("#steps", "action of step 'charge'");
             browser.await("#facts", "See docs/production/runbook.md#a-saga-needs-attention");
-            click("#view button", "It took effect");
+            click("#view button", "Mark as done and continue");
             browser.press("found at the provider", Keys.TAB, MARKUP);
             pictures("console-settle", 800);
             browser.press(Keys.ENTER);
@@ -161,7 +162,9 @@ class ConsolePageTest extends InBrowser {
             throws Exception {
         try (FailingBranch branch = new FailingBranch(isOutside, end)) {
             stop(branch, tab);
-            actWithoutResult("It took effect", "done by hand");
+            browser.await("#steps", SettleChoice.of(end, true).text());
+            browser.await("#steps", SettleChoice.of(end, false).text());
+            actWithoutResult("Mark as done and continue", "done by hand");
 
             browser.await("#detail", state);
             browser.await(".part", "by ada: done by hand");
@@ -173,7 +176,7 @@ class ConsolePageTest extends InBrowser {
     void operator_settlesAnOutsideTry_andItsCancelGetsTheResult() throws Exception {
         try (FailingBranch branch = new FailingBranch(true, Operation.TRY)) {
             stop(branch, "Outside branches");
-            click("#view button", "It took effect");
+            click("#view button", "Mark as done and continue");
             browser.press("found at the provider", Keys.TAB, MARKUP, Keys.ENTER);
             browser.await("#progress", "Done");
 

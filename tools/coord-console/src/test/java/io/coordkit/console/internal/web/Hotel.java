@@ -37,6 +37,7 @@ final class Hotel implements AutoCloseable {
     final Coordkit kit;
     private final Saga<Booking> trip;
     private volatile boolean isRepaired;
+    volatile boolean refundsFail;
 
     Hotel() {
         pool.setJdbcUrl(Servers.shared().postgreSql().createDatabase(Shop.newName()));
@@ -89,8 +90,12 @@ final class Hotel implements AutoCloseable {
                             run("INSERT INTO payments VALUES (19990)");
                             return new Receipt("ch_2", 19_990);
                         },
-                        (step, booking, receipt) ->
-                                run("INSERT INTO payments VALUES (" + (receipt == null ? 0 : -receipt.cents()) + ")")))
+                        (step, booking, receipt) -> {
+                            if (refundsFail) {
+                                throw new IOException("The provider answered with status 500");
+                            }
+                            run("INSERT INTO payments VALUES (" + (receipt == null ? 0 : -receipt.cents()) + ")");
+                        }))
                 .pivot(SagaStep.<Booking>local("issue", (step, booking) -> {
                     throw new RefusedException("sold out");
                 }));

@@ -10,6 +10,7 @@ import io.coordkit.console.internal.SagaSection;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.saga.SqlSagas;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,11 +73,13 @@ class WorkByHandTest extends ByVisibleWords {
         act("Stop the call");
         see("Compare your data with what the confirm should have done");
         see("\"room\" : \"single\"");
-        assertThat(offered()).containsExactly("It took effect", "It has no effect", "Resume");
+        assertThat(offered()).containsExactly("Mark as done and continue", "Run it again", "Resume");
+        see(SettleChoice.CONFIRM_DONE.text());
+        see(SettleChoice.CONFIRM_AGAIN.text());
         pictures("item-branch", 1_000);
         hotel.run("UPDATE rooms SET held = held - 1, sold = sold + 1");
         hotel.repair();
-        act("It took effect");
+        act("Mark as done and continue");
         choose("Open the transaction");
         see("All branches have ended");
         act("Retry");
@@ -141,20 +144,24 @@ class WorkByHandTest extends ByVisibleWords {
         assertThat(offered()).containsExactly("Retry", "Stop the call", "Cancel the saga");
         pictures("item-saga-failed", 1_000);
         act("Stop the call");
+        see(SettleChoice.ACTION_DONE.text());
+        see(SettleChoice.ACTION_AGAIN.text());
         see("for key ");
-        assertThat(offered()).startsWith("It took effect", "It has no effect").doesNotContain("Stop the call", "Retry");
+        assertThat(offered())
+                .startsWith("Mark as done and continue", "Run it again")
+                .doesNotContain("Stop the call", "Retry");
         pictures("item-saga", 1_100);
 
         hotel.run("INSERT INTO payments VALUES (19990)");
-        begin("It took effect");
+        begin("Mark as done and continue");
         see("Expected: JSON with the properties id (text), cents");
         enter("The call's result", MISTYPED);
-        choose("It took effect");
+        choose("Mark as done and continue");
         see("Nothing was changed.");
         see("The result is refused");
         pictures("item-refused", 800);
         enter("The call's result", RECEIPT);
-        finish("It took effect");
+        finish("Mark as done and continue");
         lookAgainUntil("The saga is compensated.");
         see("Result of pay");
         pictures("item-saga-compensated", 1_000);
@@ -172,18 +179,41 @@ class WorkByHandTest extends ByVisibleWords {
             assertThat(page()).doesNotContain("single");
             act("Stop the call");
             hotel.run("INSERT INTO payments VALUES (19990)");
-            begin("It took effect");
+            begin("Mark as done and continue");
             see("The application checks it");
             enter("The call's result", MISTYPED);
-            finish("It took effect");
+            finish("Mark as done and continue");
             lookAgainUntil("Expected: JSON with the properties id (text), cents");
             assertThat(hotel.payments()).isEqualTo("19990");
 
-            begin("It took effect");
+            begin("Mark as done and continue");
             enter("The call's result", RECEIPT);
-            finish("It took effect");
+            finish("Mark as done and continue");
             lookAgainUntil("The saga is compensated.");
         }
+        assertThat(hotel.payments()).isEqualTo("19990, -19990");
+    }
+
+    @Test
+    void refundByHand_isNotRepeated() throws Exception {
+        hotel.repair();
+        hotel.refundsFail = true;
+        var unused = hotel.travel();
+        openItem("trip-1");
+        act("Stop the call");
+        see(SettleChoice.COMPENSATION_DONE.text());
+        see(SettleChoice.COMPENSATION_AGAIN.text());
+        pictures("item-compensation", 1_200);
+        hotel.run("INSERT INTO payments VALUES (-19990)");
+        hotel.refundsFail = false;
+
+        begin(SettleChoice.COMPENSATION_DONE.label());
+        see(SettleChoice.COMPENSATION_DONE.text());
+        choose(SettleChoice.COMPENSATION_DONE.label());
+        see("is settled. " + SettleChoice.COMPENSATION_DONE.next());
+        close();
+
+        lookAgainUntil("The saga is compensated.");
         assertThat(hotel.payments()).isEqualTo("19990, -19990");
     }
 
@@ -193,7 +223,7 @@ class WorkByHandTest extends ByVisibleWords {
         openItem("trip-1");
         act("Stop the call");
         hotel.repair();
-        act("It has no effect");
+        act("Run it again");
         lookAgainUntil("The saga is compensated.");
         assertThat(hotel.payments()).isEqualTo("19990, -19990");
     }

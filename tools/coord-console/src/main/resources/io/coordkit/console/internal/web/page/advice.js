@@ -13,8 +13,8 @@ export function advicePanels(item, advice) {
       isStopped ? quiet('The call is stopped. Coordkit does not repeat it.') : show(['STOP'])),
     step('Check', isStopped ? 'now' : 'later',
       isStopped ? show(['CHECK']) : quiet('Find out what the call has done, and do its work if you must.')),
-    step('State what happened', isStopped ? 'now' : 'later',
-      isStopped ? show(['REPORT', 'AFTERWARDS']) : quiet('Coordkit then continues from there.')));
+    step('Choose what Coordkit does next', isStopped ? 'now' : 'later',
+      isStopped ? show(['REPORT', 'AFTERWARDS']) : quiet('The choices appear once the call is stopped.')));
   const recommended = show(['RECOMMENDED'], 'primary');
   const branches = show(['OPEN_BRANCH']);
   const others = show(['OTHER'], 'careful');
@@ -34,14 +34,16 @@ const step = (name, progress, content) =>
   element('li', {'data-progress': progress}, element('h3', {}, name), content);
 
 function entry({section, row, sections}, advice, kind = '') {
-  const action = section.actions.find(each => each.name === advice.action && row.actions.includes(each.name));
+  const general = section.actions.find(each => each.name === advice.action && row.actions.includes(each.name));
+  // What a choice does depends on the call, so its words come with the advice.
+  const action = general && advice.label ? {...general, label: advice.label, effect: `${advice.text}.`} : general;
   const next = sections.some(each => each.name === advice.next.section) && advice.next;
   const control = action
-    ? button(action.label, () => ask(section, action, [row], kind && advice.text),
+    ? button(action.label, () => ask(section, action, [row], kind && !advice.label && advice.text),
       {'data-action': action.name, class: kind === 'careful' && !action.safe ? 'danger' : kind})
     : next && link(next, next.section === 'transactions' ? 'Open the transaction ' : 'Open the branch ', text(next.key));
   return element('div', {class: 'advice'},
-    element('p', {}, text(advice.text), '.'),
+    element('p', {}, !action && advice.label && element('b', {}, advice.label, ': '), text(advice.text), '.'),
     control && element('div', {class: 'buttons'}, control),
     advice.command && command(advice, !control));
 }
