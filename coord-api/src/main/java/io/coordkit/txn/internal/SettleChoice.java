@@ -89,7 +89,7 @@ public enum SettleChoice {
             "A confirm",
             SettleChoice.RUN_AGAIN,
             "Coordkit runs the confirm again, as a new call",
-            "the reservation is still open. Otherwise the confirm's work may be done twice"),
+            "the reservation is still open, and nobody has done the confirm's work. Otherwise it is done twice"),
     CANCEL_DONE(
             true,
             "A cancel",

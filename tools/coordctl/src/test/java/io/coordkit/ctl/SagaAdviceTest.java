@@ -8,6 +8,7 @@ import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.internal.SettleChoice;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ class SagaAdviceTest extends SagaOperator {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void actionOfAnAbortedSaga_isRefundedOnce(boolean refundsByHand) {
+    void actionOfAnAbortedSaga_isRefundedOnce(boolean refundsByHand) throws Exception {
         provider.losesAnswers = true;
         start(order.step(charge()));
         awaitListed();
@@ -108,11 +109,12 @@ class SagaAdviceTest extends SagaOperator {
     @Test
     void remoteActionOfAnAbortedSaga_isLeftToTheParticipant() {
         inTheMiddle = "SELECT missing";
-        start(order.step(booking(true)));
+        ParticipantType<String, String> withResult = ParticipantType.of("ledger", Codec.text(), Codec.text());
+        start(order.step(SagaStep.remote("book", withResult, (step, input) -> input)));
         awaitListed();
         follow("if that cannot help");
-        follow(TOOK_EFFECT, "--result=surplus");
-        awaitListed();
+        follow(TOOK_EFFECT);
+        assertThat(awaitListed()).contains("needs a result");
         ctl("saga cancel o --reason=x").expect(ExitCode.DONE);
         awaitListed();
 
