@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -212,6 +213,12 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     @Override
     public List<StoreUse> openStores() {
         return parts.stores();
+    }
+
+    /** Internal: lets the console show the name. Applications should not call this method. */
+    @Override
+    public Optional<String> serviceName() {
+        return parts.serviceName();
     }
 
     /** Internal: tells {@code GrpcServices} what the kit serves. Applications should not call this method. */

@@ -1,6 +1,7 @@
 package io.coordkit.internal;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Lets the console look at a {@link io.coordkit.Coordkit} without opening a part that the application does not use. */
 public interface OpenParts {
@@ -9,4 +10,7 @@ public interface OpenParts {
 
     /** Returns the stores of the parts that the kit itself has opened. */
     List<StoreUse> openStores();
+
+    /** Returns the name of the service; empty if it has none. */
+    Optional<String> serviceName();
 }

@@ -193,6 +193,10 @@ public final class Assembly {
                 .toList();
     }
 
+    public Optional<String> serviceName() {
+        return opener.settings().serviceName();
+    }
+
     public List<StoreUse> stores() {
         return service.stores.all();
     }

@@ -62,7 +62,7 @@ final class ConsoleRoute extends FilterRegistrationBean<Filter> {
         boolean isReadOnly = flag(properties, SpringSetting.CONSOLE_READ_ONLY);
         showsData = flag(properties, SpringSetting.CONSOLE_SHOW_DATA);
         ApplicationIdentity identity = ApplicationIdentity.ofRunning(
-                text(properties, "spring.application.name", ""),
+                text(properties, "coordkit.name", text(properties, "spring.application.name", "")),
                 () -> beans.getBeanProvider(CoordkitParts.class).stream()
                         .flatMap(parts -> parts.stores().all().stream())
                         .toList());

@@ -44,7 +44,8 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     private static CoordConsole start(Coordkit kit, int port, boolean isReadOnly) throws IOException {
-        ApplicationIdentity identity = ApplicationIdentity.ofRunning("", kit::openStores);
+        ApplicationIdentity identity =
+                ApplicationIdentity.ofRunning(kit.serviceName().orElse(""), kit::openStores);
         return new CoordConsole(ConsoleServer.start(identity, kit, port, isReadOnly));
     }
 

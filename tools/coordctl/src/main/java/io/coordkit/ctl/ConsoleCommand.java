@@ -77,7 +77,10 @@ final class ConsoleCommand implements Subcommand {
 
     private static String name(CommandContext call) {
         try {
-            return call.application().property("spring.application.name").orElse("");
+            return call.application()
+                    .property("coordkit.name")
+                    .or(() -> call.application().property("spring.application.name"))
+                    .orElse("");
         } catch (ConfigurationException unresolved) {
             return "";
         }

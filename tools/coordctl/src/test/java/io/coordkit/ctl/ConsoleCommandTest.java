@@ -31,7 +31,8 @@ class ConsoleCommandTest {
             shop.stuck(shop.checkout, "a", "pay");
         }
         Path file = Files.writeString(
-                folder.resolve("shop.properties"), "spring.application.name=web-shop\ncoordkit.sagas.database=" + url);
+                folder.resolve("shop.properties"),
+                "spring.application.name=app\ncoordkit.name=web-shop\ncoordkit.sagas.database=" + url);
 
         try (CtlProcess process = CtlProcess.start(folder, Map.of(), "console", "--config", file.toString())) {
             URI console = URI.create(process.awaitLine());

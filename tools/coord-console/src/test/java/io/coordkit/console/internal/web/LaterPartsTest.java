@@ -17,10 +17,11 @@ class LaterPartsTest {
     void theConsole_opensNoPart_andShowsOneThatOpensLater() throws Exception {
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0");
-        try (Coordkit kit = Coordkit.on(database).open();
+        try (Coordkit kit = Coordkit.on(database).name("billing-north").open();
                 CoordConsole console = CoordConsole.start(kit, 0)) {
             assertThat(get(console, "console")).contains("\"sections\"").doesNotContain("Messages");
 
+            assertThat(get(console, "console")).contains("\"application\":\"billing-north\"");
             kit.outbox();
 
             assertThat(get(console, "console")).contains("Messages").doesNotContain("Sagas");
