@@ -57,9 +57,8 @@ public record TxnEntry(
         return isMarked() || (!unreadable.isEmpty() && !status.state().isFinished());
     }
 
-    /** A short text that changes when the state, the coordinator, the mark or the note changes. */
+    /** A short text that changes when the state, the coordinator, the mark or an error in the note changes. */
     public String version() {
-        return status.state().name() + "." + epoch + "." + (isMarked() ? 1 : 0) + "."
-                + Integer.toHexString(status.note().hashCode());
+        return status.state().name() + "." + epoch + "." + (isMarked() ? 1 : 0) + "." + FailureDigest.of(status.note());
     }
 }

@@ -128,17 +128,29 @@ final class MessageCommand {
         private String reason = "";
 
         @Option(
+                names = "--if-revision",
+                paramLabel = "R",
+                description =
+                        "Refuse unless the message still has this revision, which message show prints. A repeat of the same failure keeps it.")
+        private String revision = "";
+
+        @Option(
                 names = "--if-failures",
                 paramLabel = "N",
-                description = "Refuse unless the message still has this number of failures, which message show prints.")
+                description =
+                        "Refuse unless the message still has this number of failures. Each repeat changes it, so prefer --if-revision.")
         private String failures = "";
 
         @Override
         public int run(CommandContext call) throws InterruptedException {
+            if (!revision.isEmpty() && !failures.isEmpty()) {
+                throw new IllegalArgumentException("Give either --if-revision or --if-failures");
+            }
+            String seen = revision.isEmpty() ? failures : revision;
             return call.printer()
                     .act(
                             AdminDatabase.messages(call),
-                            new ActionRequest(MessageSection.SKIP, id, failures, call.operator(), reason));
+                            new ActionRequest(MessageSection.SKIP, id, seen, call.operator(), reason));
         }
     }
 }

@@ -45,6 +45,8 @@ class MessageCommandsTest {
 
             shop.ctl("message", "retry", behind).expect(ExitCode.FAILED);
             shop.ctl("message", "skip", poison, "--reason=x", "--if-failures=7").expect(ExitCode.BUSY);
+            shop.ctl("message", "skip", poison, "--reason=x", "--if-revision=1.0")
+                    .expect(ExitCode.BUSY);
             shop.ctl("message", "skip", poison, "--reason=malformed", "--if-failures=1", "--operator=ada")
                     .expect(ExitCode.DONE);
             shop.awaitDelivery("behind");
@@ -59,6 +61,23 @@ class MessageCommandsTest {
             shop.ctl("message", "retry", "--destination=mail").expect(ExitCode.DONE);
             shop.awaitDelivery("other");
             assertThat(shop.done).containsExactly("behind sent", "other sent");
+        }
+    }
+
+    @Test
+    void skipWithARevision_outlastsARepeatOfTheSameFailure() throws SQLException {
+        try (SagaShop shop = new SagaShop(TxnShop.Store.POSTGRESQL.create())) {
+            String poison = shop.blocked("a", "poison");
+            String revision = values(shop.ctl("message", "show", poison, "-o", "json"), "revision")
+                    .get(0);
+            shop.ctl("message", "retry", poison).expect(ExitCode.DONE);
+            TxnShop.await(
+                    "the repeat",
+                    () -> shop.kit.outbox().admin().show(poison).orElseThrow().failures() == 2);
+
+            shop.ctl("message", "skip", poison, "--reason=x", "--if-failures=1").expect(ExitCode.BUSY);
+            shop.ctl("message", "skip", poison, "--reason=x", "--if-revision", revision)
+                    .expect(ExitCode.DONE);
         }
     }
 

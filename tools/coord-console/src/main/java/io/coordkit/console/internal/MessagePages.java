@@ -45,6 +45,14 @@ final class MessagePages {
         return found;
     }
 
+    /** Returns the later messages of the same key, up to {@value SectionQuery#MOST_ROWS}. */
+    static List<OutboxAdmin.Waiting> behind(OutboxAdmin admin, Entry message) {
+        return message instanceof Skipped || message.key().isEmpty()
+                ? List.of()
+                : admin.messages(
+                        message.destination(), message.key().get(), message.position(), SectionQuery.MOST_ROWS);
+    }
+
     SectionPage next() {
         Optional<String> id = query.filter("id");
         if (id.isPresent()) {

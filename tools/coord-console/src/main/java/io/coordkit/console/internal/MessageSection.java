@@ -9,6 +9,7 @@ import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,11 @@ import org.slf4j.LoggerFactory;
 public final class MessageSection implements Section, StoredValues {
     public static final String RETRY = Advice.RETRY;
     public static final String SKIP = "skip";
+
+    /** How long a skip waits for the end of a delivery that is running. */
+    private static final Duration WAIT_FOR_ATTEMPT = Duration.ofSeconds(5);
+
+    private static final Duration PAUSE = Duration.ofMillis(250);
 
     private static final Logger log = LoggerFactory.getLogger(MessageSection.class);
 
@@ -100,7 +106,9 @@ public final class MessageSection implements Section, StoredValues {
 
     @Override
     public Optional<ItemDetail> show(String id) {
-        return MessagePages.find(admin.get(), id).map(MessageViews::detail);
+        OutboxAdmin outbox = admin.get();
+        return MessagePages.find(outbox, id)
+                .map(message -> MessageViews.detail(message, MessagePages.behind(outbox, message)));
     }
 
     @Override
@@ -109,40 +117,62 @@ public final class MessageSection implements Section, StoredValues {
     }
 
     @Override
-    public ActionResult act(ActionRequest order) {
+    public ActionResult act(ActionRequest order) throws InterruptedException {
         if (!List.of(RETRY, SKIP).contains(order.action())) {
             throw new IllegalArgumentException("Messages have no action '" + order.action() + "'");
         }
+        long start = System.nanoTime();
+        Optional<ActionResult> result = tryAction(order);
+        while (result.isEmpty() && System.nanoTime() - start < WAIT_FOR_ATTEMPT.toNanos()) {
+            Thread.sleep(PAUSE.toMillis());
+            result = tryAction(order);
+        }
+        return result.orElseGet(() -> result(
+                Kind.CHANGED, order.key(), "is being delivered, and was left as it is. Try again after this attempt"));
+    }
+
+    /** Returns empty if a delivery is in the way. */
+    private Optional<ActionResult> tryAction(ActionRequest order) {
         String who = order.storedOperator();
         String why = order.storedReason();
         String id = order.key();
         OutboxAdmin outbox = admin.get();
         Waiting message = outbox.show(id).orElse(null);
         if (message == null) {
-            return result(Kind.NOT_FOUND, id, "is not waiting. It was delivered or skipped, or its id is wrong");
+            return Optional.of(
+                    result(Kind.NOT_FOUND, id, "is not waiting. It was delivered or skipped, or its id is wrong"));
         }
-        if (!order.seen().isEmpty() && !order.seen().equals(Integer.toString(message.failures()))) {
-            return changed(id);
+        // A number of failures comes from the option --if-failures.
+        if (!List.of("", MessageViews.revision(message), Integer.toString(message.failures()))
+                .contains(order.seen())) {
+            return Optional.of(changed(id));
+        }
+        if (order.action().equals(RETRY)) {
+            return retry(outbox, message, who + ": " + why);
+        }
+        if (message.isBeingDelivered() || !outbox.skip(id, message.failures(), who, why)) {
+            return Optional.empty();
+        }
+        return Optional.of(result(
+                Kind.DONE,
+                id,
+                "is skipped, and the later messages of its key continue. The table coordkit_outbox_skipped keeps it"));
+    }
+
+    private static Optional<ActionResult> retry(OutboxAdmin outbox, Waiting message, String signature) {
+        String id = message.id();
+        if (message.failures() == 0) {
+            return Optional.of(result(Kind.REFUSED, id, "has not failed, and needs no retry"));
         }
         if (message.isBeingDelivered()) {
-            return result(Kind.CHANGED, id, "is being delivered, and was left as it is. Try again after this attempt");
-        }
-        if (order.action().equals(SKIP)) {
-            return outbox.skip(id, message.failures(), who, why)
-                    ? result(
-                            Kind.DONE,
-                            id,
-                            "is skipped, and the later messages of its key continue. The table coordkit_outbox_skipped keeps it")
-                    : changed(id);
-        }
-        if (message.failures() == 0) {
-            return result(Kind.REFUSED, id, "has not failed, and needs no retry");
+            return Optional.of(result(Kind.DONE, id, "is already being delivered again"));
         }
         if (!outbox.retry(id, message.failures())) {
-            return changed(id);
+            return Optional.empty();
         }
-        log.warn("Message {}: retried by {}", id, LogText.line(who + ": " + why));
-        return result(Kind.DONE, id, "is retried. A running sender, or the next one that starts, delivers it again");
+        log.warn("Message {}: retried by {}", id, LogText.line(signature));
+        return Optional.of(
+                result(Kind.DONE, id, "is retried. A running sender, or the next one that starts, delivers it again"));
     }
 
     private static ActionResult changed(String id) {

@@ -12,6 +12,7 @@ import io.coordkit.outbox.OutboxAdmin.Skipped;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
 import io.coordkit.outbox.internal.StoppedMessages;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.FailureDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +21,8 @@ import java.util.List;
 final class MessageViews {
     static final List<String> COLUMNS = List.of("id", "destination", "key", "state", "age", "failures");
     static final List<String> OF_BACKLOG = List.of("destination", "messages", "blocked", "oldest");
+
+    private static final int SHOWN_BEHIND = 10;
 
     private MessageViews() {}
 
@@ -46,13 +49,13 @@ final class MessageViews {
                 ? "The delivery to '" + message.destination() + "' has failed: "
                         + SecretMasking.hide(message.lastError())
                 : "";
-        return new SectionRow(
-                message.id(),
-                Integer.toString(message.failures()),
-                cells.toMap(),
-                actions,
-                attention,
-                message.created());
+        return new SectionRow(message.id(), revision(message), cells.toMap(), actions, attention, message.created());
+    }
+
+    /** Stays the same while the same failure is repeated. It is never a plain number. */
+    static String revision(Entry message) {
+        boolean isHalted = message instanceof Waiting waiting && !MessageAdvice.isRepeated(waiting);
+        return (isHalted ? 2 : Math.min(message.failures(), 1)) + "." + FailureDigest.of(message.lastError());
     }
 
     private static boolean isBlocked(Entry message) {
@@ -86,10 +89,11 @@ final class MessageViews {
                 Instant.now().minus(backlog.oldestAge()));
     }
 
-    static ItemDetail detail(Entry message) {
+    /** @param behind see {@link MessagePages#behind} */
+    static ItemDetail detail(Entry message, List<Waiting> behind) {
         RowCells facts = new RowCells().put("created", message.created());
         if (message instanceof Waiting waiting) {
-            facts.put("payload bytes", waiting.size());
+            facts.put("revision", revision(waiting)).put("payload bytes", waiting.size());
             if (MessageAdvice.isRepeated(waiting)) {
                 facts.put(waiting.isBeingDelivered() ? "claimed until" : "next attempt", waiting.nextAttempt());
             }
@@ -102,10 +106,16 @@ final class MessageViews {
         return new ItemDetail(
                 row(message),
                 facts.toMap(),
-                List.of(),
+                List.of(new ItemDetail.Part(
+                        "next in line",
+                        List.of("id", "age"),
+                        behind.stream()
+                                .limit(SHOWN_BEHIND)
+                                .map(later -> row(later).cells())
+                                .toList())),
                 isBlocked(message) ? Runbook.MESSAGE : message instanceof Waiting ? Runbook.BACKLOG : null,
                 new Guide(
-                        cause(message),
+                        cause(message) + waiting(behind.size()),
                         SecretMasking.hide(message.lastError()),
                         timeline(message),
                         MessageAdvice.of(message)));
@@ -117,6 +127,15 @@ final class MessageViews {
         }
         return "The message to '" + message.destination() + "' is "
                 + state(message).replace("delivering", "being delivered");
+    }
+
+    private static String waiting(int later) {
+        return switch (later) {
+            case 0 -> "";
+            case 1 -> ", and 1 later message waits behind it";
+            case SectionQuery.MOST_ROWS -> ", and " + later + " or more later messages wait behind it";
+            default -> ", and " + later + " later messages wait behind it";
+        };
     }
 
     private static Timeline timeline(Entry message) {

@@ -34,6 +34,9 @@ final class Shop implements AutoCloseable {
     /** The beginning of each failure's message. */
     volatile String error = "Connection refused";
 
+    /** Runs before each step and delivery. */
+    volatile Runnable beforeWork = () -> {};
+
     private final Saga<String> checkout = Saga.named("checkout", 1, Codec.text())
             .then(SagaStep.<String>local("pay", (step, failing) -> work("pay", failing)))
             .then(SagaStep.<String>local("ship", (step, failing) -> work("ship", failing)));
@@ -80,6 +83,7 @@ final class Shop implements AutoCloseable {
     }
 
     private void work(String name, String failing) throws ConnectException {
+        beforeWork.run();
         if (name.equals(failing) && !repaired.contains(name)) {
             throw new ConnectException(error);
         }
