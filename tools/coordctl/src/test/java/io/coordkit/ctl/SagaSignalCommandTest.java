@@ -138,7 +138,7 @@ class SagaSignalCommandTest extends SagaOperator {
                 .containsExactly(
                         "book: action DONE 0",
                         "book: compensation OPEN 4",
-                        "nap: no effect UNDONE 1",
+                        "nap: aborted UNDONE 1",
                         "paid: signal DONE 2",
                         "paid: compensation FAILED 3");
         follow("if that cannot help");

@@ -133,6 +133,14 @@ public final class BranchSection implements Section, StoredValues {
         return AttentionSummary.of(causes, cause -> AttentionSummary.filters(cause, "participant"));
     }
 
+    @Override
+    public List<String> gidsNeedingAttention() {
+        return admins().stream()
+                .flatMap(admin -> admin.needingAttention(SectionQuery.MOST_ROWS).stream())
+                .map(BranchDetails::gid)
+                .toList();
+    }
+
     /** If a gid has run twice, two databases may have a branch with this id. One that needs attention comes first. */
     private List<Found> find(String id) {
         return admins().stream()

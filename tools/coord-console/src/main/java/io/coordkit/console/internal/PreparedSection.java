@@ -221,6 +221,18 @@ public final class PreparedSection implements Section {
                         : String.valueOf(row.cells().get("what to do")));
     }
 
+    /** A database that does not answer counts by its name. */
+    @Override
+    public List<String> gidsNeedingAttention() {
+        return all().stream()
+                .map(ItemDetail::row)
+                .filter(row -> !row.attention().isEmpty())
+                .map(row -> row.seen().isEmpty()
+                        ? row.key()
+                        : String.valueOf(row.cells().get("gid")))
+                .toList();
+    }
+
     @Override
     public Optional<ItemDetail> show(String key) {
         return all().stream().filter(detail -> detail.row().key().equals(key)).findFirst();

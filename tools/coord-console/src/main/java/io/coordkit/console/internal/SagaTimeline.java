@@ -54,7 +54,7 @@ final class SagaTimeline {
         return new Lane(
                 step.name(),
                 Timeline.withFailures(about, isCurrent ? saga.attempts() : 0),
-                isLeftOut ? "not run" : SagaViews.state(saga, step.state()).toString(),
+                isLeftOut ? "not run" : SagaViews.state(saga, step).toString(),
                 "",
                 isLeftOut ? List.of() : bars(number, step));
     }
@@ -80,7 +80,7 @@ final class SagaTimeline {
                         ? List.of(active, compensation(number, Tone.OPEN))
                         : List.of(mayBeOpen ? undecided : done, compensation(number, current()));
             case "compensated" -> List.of(done, compensation(number, Tone.UNDONE));
-            case "no effect" -> List.of(new Bar("no effect", Tone.UNDONE, column(number)));
+            case "no effect" -> List.of(new Bar(SagaViews.state(saga, step).toString(), Tone.UNDONE, column(number)));
             default -> List.of(undecided);
         };
         return isSleep ? bars.subList(0, 1) : bars; // a sleep has no compensation

@@ -28,7 +28,7 @@ final class SagaViews {
     }
 
     /** A saga that needs attention keeps its stored state, and so does its step. But no process works on them. */
-    static Object state(SagaDetails saga, String stored) {
+    private static Object state(SagaDetails saga, String stored) {
         if (!saga.needsAttention()) {
             return stored.equals("running") && SagaWaits.isHealthy(saga) ? new RewordedCell(stored, "waiting") : stored;
         }
@@ -38,6 +38,19 @@ final class SagaViews {
             case "compensating" -> new RewordedCell(stored, halt + " while compensating");
             default -> stored;
         };
+    }
+
+    /** The step at which a saga has aborted has the state "no effect". People read why it has ended. */
+    static Object state(SagaDetails saga, SagaDetails.Step step) {
+        if (!step.state().equals("no effect")) {
+            return state(saga, step.state());
+        }
+        String words = switch (step.kind()) {
+            case SagaWaits.SLEEP -> "aborted";
+            case SagaWaits.SIGNAL -> saga.abortCause().equals("timeout") ? "timed out" : "aborted";
+            default -> saga.abortCause().equals("refused") ? "refused" : "aborted";
+        };
+        return new RewordedCell(step.state(), words);
     }
 
     static SectionRow row(SagaDetails saga) {
@@ -160,7 +173,7 @@ final class SagaViews {
     private static Map<String, Object> step(SagaDetails saga, SagaDetails.Step step) {
         return new RowCells()
                 .put("step", step.name())
-                .put("state", state(saga, step.state()))
+                .put("state", state(saga, step))
                 .put("kind", step.kind())
                 .put("role", step.role())
                 .put("participant", step.participant())

@@ -36,6 +36,14 @@ public interface Section {
         return AttentionSummary.NONE;
     }
 
+    /**
+     * Returns the gids of up to {@value SectionQuery#MOST_ROWS} items that need attention, so that a transaction counts
+     * once in all sections. Empty if the items belong to no transactions.
+     */
+    default List<String> gidsNeedingAttention() {
+        return List.of();
+    }
+
     /** Returns everything about one row; empty if there is no such row. */
     Optional<ItemDetail> show(String key) throws InterruptedException;
 

@@ -13,6 +13,7 @@ import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -113,6 +114,13 @@ public final class TransactionSection implements Section, StoredValues {
                 stuck.stream().mapToLong(StuckTransactions::count).sum(),
                 stuck.stream().flatMap(same -> same.causes().stream()).toList(),
                 cause -> AttentionSummary.filters(cause, "participant"));
+    }
+
+    @Override
+    public List<String> gidsNeedingAttention() {
+        return list(new SectionQuery(Map.of("state", "attention"), "", SectionQuery.MOST_ROWS)).rows().stream()
+                .map(SectionRow::key)
+                .toList();
     }
 
     @Override

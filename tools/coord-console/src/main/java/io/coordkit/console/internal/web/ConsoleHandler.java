@@ -1,6 +1,7 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.ApplicationIdentity;
+import io.coordkit.console.internal.AttentionSummary;
 import io.coordkit.console.internal.Section;
 import io.coordkit.console.internal.SectionPage;
 import io.coordkit.console.internal.SectionQuery;
@@ -111,7 +112,11 @@ public final class ConsoleHandler {
     }
 
     private static Map<String, Object> attention(SectionCalls calls) {
-        return JsonViews.attention(calls.call(calls.section()::attention));
+        return calls.call(() -> {
+            AttentionSummary attention = calls.section().attention();
+            boolean areFew = attention.count() > 0 && attention.count() <= SectionQuery.MOST_ROWS;
+            return JsonViews.attention(attention, areFew ? calls.section().gidsNeedingAttention() : List.of());
+        });
     }
 
     private static Map<String, Object> rows(SectionCalls calls, Map<String, String> parameters) {

@@ -57,8 +57,10 @@ final class JsonViews {
         return Map.of("part", store.part(), "address", text(store.address()), "data", text(store.data()));
     }
 
-    static Map<String, Object> attention(AttentionSummary attention) {
+    static Map<String, Object> attention(AttentionSummary attention, List<String> gids) {
         return Map.of(
+                "gids",
+                gids,
                 "count",
                 attention.count(),
                 "groups",

@@ -11,10 +11,16 @@ import java.util.regex.Pattern;
 final class PageFiles {
     private static final Pattern NAME = Pattern.compile("[a-z]{1,20}\\.([a-z]+)");
     private static final Map<String, String> TYPES = Map.of(
-            "html", "text/html; charset=utf-8",
-            "css", "text/css; charset=utf-8",
-            "js", "text/javascript; charset=utf-8",
-            "svg", "image/svg+xml");
+            "html",
+            "text/html; charset=utf-8",
+            "css",
+            "text/css; charset=utf-8",
+            "js",
+            "text/javascript; charset=utf-8",
+            "md",
+            "text/plain; charset=utf-8",
+            "svg",
+            "image/svg+xml");
 
     private PageFiles() {}
 

@@ -142,7 +142,7 @@ class ConsolePageTest extends InBrowser {
             actWithoutResult("Stop the call", "to check");
 
             browser.await("#steps", "action of step 'charge'");
-            browser.await("#facts", "See docs/production/runbook.md#a-saga-needs-attention");
+            browser.await("#facts a[href='#runbook=a-saga-needs-attention']", "the runbook");
             click("#view button", "Mark as done and continue");
             browser.press("found at the provider", Keys.TAB, MARKUP);
             pictures("console-settle", 800);

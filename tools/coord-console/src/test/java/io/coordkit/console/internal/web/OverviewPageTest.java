@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.console.CoordConsole;
+import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
@@ -107,6 +108,23 @@ class OverviewPageTest extends InBrowser {
             click("#related a", "Backlog");
             browser.await("#rows", "1200");
             pictures("console-backlog", 500);
+        }
+    }
+
+    @Test
+    void transactionWithSeveralCauses_countsOnce() throws Exception {
+        try (Shop shop = new Shop();
+                FailingBranch branch = new FailingBranch(true, Operation.CONFIRM)) {
+            shop.order("order-1", "inventory");
+            shop.order("order-2", "inventory");
+            var unused = branch.section().act(new ActionRequest("stop", "order-1/1", "", "ada", "to check"));
+            open(LiveSections.of(LiveParts.of(shop.kit)).get(0), branch.section());
+
+            browser.await("#states [data-state=trouble]", "to resolve");
+            assertThat(texts("#tabs .badge")).isEqualTo(List.of("2", "2"));
+            assertThat(texts("#attention .count")).isEqualTo(List.of("2", "1"));
+            browser.await("#attention", "2 in all");
+            pictures("console-causes", 500);
         }
     }
 

@@ -6,6 +6,7 @@ import io.coordkit.console.CoordConsole;
 import io.coordkit.console.internal.ApplicationIdentity;
 import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
+import io.coordkit.console.internal.MessageSection;
 import io.coordkit.console.internal.SagaSection;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SignalOutcome;
@@ -15,6 +16,7 @@ import io.coordkit.txn.saga.SqlSagas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,46 @@ class WorkByHandTest extends ByVisibleWords {
     }
 
     @Test
+    void runbook_opensAtTheEntryOfTheItem() throws Exception {
+        var unused = hotel.travel();
+        openItem("trip-1");
+        assertThat(browser.text("#facts")).contains("Started").doesNotContain("Age", "docs/");
+
+        choose("the runbook");
+        browser.await("#runbook :focus", "A saga needs attention");
+        choose("Sending a signal by hand");
+        browser.await("#runbook :focus", "Sending a signal by hand");
+
+        assertThat(page()).doesNotContain("](", "**", "`", "|---");
+        assertThat(SettleChoice.values())
+                .allSatisfy(choice ->
+                        assertThat(page()).contains(choice.label() + "\t" + choice.flag() + "\t" + choice.text()));
+        browser.run("location.hash = 'runbook=settling-a-branch'; return true");
+        browser.await("#runbook :focus", "Settling a branch");
+        assertThat(texts("#runbook li > pre")).asString().contains("coordctl outside stop");
+        pictures("runbook", 1_200);
+    }
+
+    @Test
+    void message_showsThoseThatWaitBehindIt() throws Exception {
+        List<String> ids = new ArrayList<>();
+        for (String key : List.of("ada", "ada", "bob", "ada")) {
+            ids.add(hotel.kit
+                    .outbox()
+                    .inTransaction(connection -> hotel.kit.outbox().send(connection, "mail", key, new byte[1])));
+        }
+        open(new MessageSection(hotel.kit.outbox()::admin));
+        choose("Messages");
+        choose(ids.get(0));
+        see("Details");
+
+        assertThat(page())
+                .contains("2 later messages wait", ids.get(1), ids.get(3))
+                .doesNotContain(ids.get(2));
+        pictures("item-message-behind", 900);
+    }
+
+    @Test
     void recommendedRetry_sellsOneRoom() throws Exception {
         hotel.book();
         openItem("booking-1");
@@ -150,7 +192,7 @@ class WorkByHandTest extends ByVisibleWords {
         assertThat(offered())
                 .startsWith("Mark as done and continue", "Run it again")
                 .doesNotContain("Stop the call", "Retry");
-        pictures("item-saga", 1_100);
+        pictures("item-saga", 1_170);
 
         hotel.run("INSERT INTO payments VALUES (19990)");
         begin("Mark as done and continue");
@@ -203,6 +245,7 @@ class WorkByHandTest extends ByVisibleWords {
         act("Stop the call");
         see(SettleChoice.COMPENSATION_DONE.text());
         see(SettleChoice.COMPENSATION_AGAIN.text());
+        assertThat(page()).containsPattern("issue\\s+refused").doesNotContain("no effect");
         pictures("item-compensation", 1_200);
         hotel.run("INSERT INTO payments VALUES (-19990)");
         hotel.refundsFail = false;

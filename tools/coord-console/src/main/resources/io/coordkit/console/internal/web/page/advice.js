@@ -1,6 +1,7 @@
 // What to do about an item: one recommendation, the work by hand in its three steps, and the other ways.
 import {ask} from './actions.js';
 import {button, element, fill, link, quiet, title} from './dom.js';
+import {withRunbook} from './runbook.js';
 import {text} from './values.js';
 
 /** Returns the panels. The server sends only advice that is valid now, and no other action gets a button. */
@@ -14,7 +15,7 @@ export function advicePanels(item, advice) {
     step('Check', isStopped ? 'now' : 'later',
       isStopped ? show(['CHECK']) : quiet('Find out what the call has done, and do its work if you must.')),
     step('Choose what Coordkit does next', isStopped ? 'now' : 'later',
-      isStopped ? show(['REPORT', 'AFTERWARDS']) : quiet('The choices appear once the call is stopped.')));
+      isStopped ? show(['REPORT', 'AFTERWARDS']) : quiet('The choices appear after the first step.')));
   const recommended = show(['RECOMMENDED'], 'primary');
   const branches = show(['OPEN_BRANCH']);
   const others = show(['OTHER'], 'careful');
@@ -43,7 +44,7 @@ function entry({section, row, sections}, advice, kind = '') {
       {'data-action': action.name, class: kind === 'careful' && !action.safe ? 'danger' : kind})
     : next && link(next, next.section === 'transactions' ? 'Open the transaction ' : 'Open the branch ', text(next.key));
   return element('div', {class: 'advice'},
-    element('p', {}, !action && advice.label && element('b', {}, advice.label, ': '), text(advice.text), '.'),
+    element('p', {}, !action && advice.label && element('b', {}, advice.label, ': '), withRunbook(advice.text), '.'),
     control && element('div', {class: 'buttons'}, control),
     advice.command && command(advice, !control));
 }

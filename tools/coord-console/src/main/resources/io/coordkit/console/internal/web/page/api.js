@@ -14,6 +14,12 @@ export function takeToken() {
 
 export const get = (path, parameters = {}) => send(path, parameters, {}).then(json);
 
+/** Returns the text of one of the page's own files. */
+export async function file(name) {
+  const response = await fetch(new URL(name, PAGE));
+  return response.ok ? response.text() : json(response);
+}
+
 /** Lets the browser save the answer as a file. A plain link could not send the token. */
 export async function download(path, parameters, name) {
   const response = await send(path, parameters, {});

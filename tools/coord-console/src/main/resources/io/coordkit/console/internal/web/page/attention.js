@@ -2,6 +2,7 @@
 import {askForAll, bulkActions} from './actions.js';
 import {get} from './api.js';
 import {button, element, fill, link, quiet, title} from './dom.js';
+import {withRunbook} from './runbook.js';
 import {storesPanel} from './stores.js';
 import {age, count, text} from './values.js';
 
@@ -13,7 +14,7 @@ const asking = new Map();
 export function check(section) {
   if (!asking.has(section)) {
     asking.set(section, get('attention', {section: section.name})
-      .catch(error => ({count: 0, groups: [], error: error.message}))
+      .catch(error => ({count: 0, gids: [], groups: [], error: error.message}))
       .then(answer => {
         answers.set(section, answer);
         asking.delete(section);
@@ -22,10 +23,16 @@ export function check(section) {
   return asking.get(section);
 }
 
+/** A transaction can need attention in the log and at its branches. It still counts once. */
+function total(known) {
+  const transactions = new Set(known.flatMap(answer => answer.gids));
+  return known.filter(answer => !answer.gids.length).reduce((sum, answer) => sum + Number(answer.count), transactions.size);
+}
+
 /** Returns the state of some sections, and a short text for it. A count is complete only in the state trouble. */
 export function summary(sections) {
   const known = sections.map(section => answers.get(section)).filter(Boolean);
-  const items = known.reduce((sum, answer) => sum + Number(answer.count), 0);
+  const items = total(known);
   if (known.some(answer => answer.error)) {
     return {state: 'down', badge: items ? `${count(items)} !` : '!'};
   }
@@ -62,7 +69,12 @@ const since = ({group}) => group.since ? Date.parse(group.since) : Number.MAX_SA
 function causes(sections) {
   const groups = sections.flatMap(section => (answers.get(section)?.groups ?? []).map(group => ({section, group})));
   if (groups.length) {
-    return element('ol', {}, groups.sort((one, other) => since(one) - since(other)).map(cause));
+    const items = total(sections.map(section => answers.get(section)).filter(Boolean));
+    return [
+      element('ol', {}, groups.sort((one, other) => since(one) - since(other)).map(cause)),
+      groups.reduce((sum, {group}) => sum + Number(group.count), 0) > items
+        && quiet(`${count(items)} in all. A transaction and its branches can appear in several lines.`),
+    ];
   }
   const {state} = summary(sections);
   const words = {
@@ -87,7 +99,7 @@ function cause({section, group}) {
     element('div', {class: 'cause'},
       element('p', {class: 'name'}, all),
       quiet(`${section.title}. `, waiting && `Not yet tried: ${count(waiting)} more. `, 'Oldest: ', oldest),
-      group.detail && element('p', {class: 'why'}, text(group.detail))),
+      group.detail && element('p', {class: 'why'}, withRunbook(group.detail))),
     element('p', {class: 'age'}, group.since && age(group.since)),
     element('div', {class: 'buttons'}, buttons));
 }

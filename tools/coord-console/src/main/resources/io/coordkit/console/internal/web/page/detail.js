@@ -4,6 +4,7 @@ import {advicePanels} from './advice.js';
 import {get} from './api.js';
 import {dataPanel} from './data.js';
 import {button, element, fill, quiet, table, title} from './dom.js';
+import {withRunbook} from './runbook.js';
 import {showCurrentLane, timeline} from './timeline.js';
 import {failure, heading, text, value} from './values.js';
 
@@ -19,13 +20,14 @@ export async function detailView(view, section, key, about) {
       !guide && actionButtons(section, row),
       button('Look again', () => dispatchEvent(new HashChangeEvent('hashchange')), {id: 'again', class: 'plain'})));
     const cells = section.columns.map((column, index) => [column, row.cells[index]]).slice(1);
+    // An item with an age also has the time of its beginning, which shows how long ago that was.
     const list = element('dl', {}, [...cells, ...facts]
-      .filter(([name, content]) => content !== '' && !(guide && IN_GUIDE.includes(name)))
+      .filter(([name, content]) => content !== '' && name !== 'age' && !(guide && IN_GUIDE.includes(name)))
       .map(fact));
     const tables = parts.filter(each => each.rows.length).map(part);
-    const pointer = runbook && quiet(text(runbook));
+    const pointer = runbook && quiet(withRunbook(runbook), '.');
     if (!guide) {
-      fill(content, row.trouble && element('p', {class: 'trouble'}, text(row.trouble)), list, pointer);
+      fill(content, row.trouble && element('p', {class: 'trouble'}, withRunbook(row.trouble)), list, pointer);
       view.append(...tables);
       return;
     }

@@ -1,10 +1,11 @@
-// Chooses the view by the fragment of the address: none, or section with key, or section with filters and after.
+// Chooses the view by the fragment of the address: none, runbook, section with key, or section with filters and after.
 import {get, takeToken} from './api.js';
 import {onActed, setOperator} from './actions.js';
 import {attentionView, check} from './attention.js';
 import {detailView} from './detail.js';
 import {byId, element, fill} from './dom.js';
 import {listView} from './list.js';
+import {runbookView} from './runbook.js';
 import {checkStores} from './stores.js';
 import {drawBadges, drawTabs, tabsOf} from './tabs.js';
 import {setClock, text, updateAges} from './values.js';
@@ -53,14 +54,17 @@ async function show() {
   }
   const parameters = new URLSearchParams(location.hash.slice(1));
   const section = sections.find(each => each.name === parameters.get('section'));
-  document.title = `${section?.title ?? 'Needs attention'} - ${application}`;
-  drawTabs(tabs, section);
+  const current = parameters.has('runbook') ? {title: 'Runbook'} : section;
+  document.title = `${current?.title ?? 'Needs attention'} - ${application}`;
+  drawTabs(tabs, current);
   // Each view has an element of its own, so a late answer for an earlier view changes nothing on the page.
   const view = element('div');
   const focused = document.activeElement;
   fill(byId('view'), view);
   redraw = () => {};
-  if (!section) {
+  if (parameters.has('runbook')) {
+    runbookView(view, parameters.get('runbook'));
+  } else if (!section) {
     redraw = attentionView(view, tabs);
   } else if (parameters.has('key')) {
     detailView(view, section, parameters.get('key'), {sections, showsData});
