@@ -84,13 +84,21 @@ class SagaProcessAdviceTest extends SagaOperator {
         sagas.close();
         inTheMiddle = "DO 0";
         sagas = open(ledger).register(Saga.named("order", 2, Codec.text()).pivot(refuse));
+        assertThat(advice("first")).contains("No running process");
         follow(WHAT);
 
-        assertThat(advice(WHAT)).endsWith("coordctl saga versions");
-        assertThat(ctl("saga versions").out()).contains("No running process has registered version 1", "Start one");
+        String cause = "No running process has registered version 1 of 'order' with the steps step(outside 'charge'),"
+                + " step(local 'book')";
+        for (String command : List.of("saga show o", "saga versions", "doctor")) {
+            assertThat(ctl(command).out().replaceAll("\\s+", " "))
+                    .as(command)
+                    .contains(
+                            cause, "Start a process that registers exactly these steps", "#no-process-can-run-a-saga");
+        }
         sagas.register(first);
         awaitEnd(SagaState.COMPLETED);
         assertThat(ctl("saga versions").out()).doesNotContain("order");
+        assertThat(ctl("doctor").out()).doesNotContain("cannot continue");
         assertThat(provider.paid).hasValue(15);
         assertThat(booked()).isEqualTo(10);
     }

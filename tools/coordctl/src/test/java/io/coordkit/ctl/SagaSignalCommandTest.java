@@ -92,7 +92,7 @@ class SagaSignalCommandTest extends SagaOperator {
 
         endWait("paid");
         awaitListed();
-        assertThat(advice(WHAT)).contains("A late signal still continues", "must equal");
+        assertThat(advice(WHAT)).contains("A late signal still continues", "must have the identity");
         send(WHAT, "15");
         awaitEnd(SagaState.COMPLETED);
         assertThat(sagas.signal("o", PAID, 15)).isEqualTo(SignalOutcome.REPEATED);

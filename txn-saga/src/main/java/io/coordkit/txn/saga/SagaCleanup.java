@@ -106,7 +106,7 @@ final class SagaCleanup {
     private static void warnOf(OpenDefinitions definitions) {
         for (MissingDefinition missing : definitions.missing()) {
             log.warn(
-                    "{} open sagas cannot continue. {}. {}",
+                    "Open sagas cannot continue ({}). {}. {}",
                     missing.sagas(),
                     missing.text(),
                     Runbook.MISSING_DEFINITION.see());

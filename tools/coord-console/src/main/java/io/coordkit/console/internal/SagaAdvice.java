@@ -4,6 +4,7 @@ import static io.coordkit.txn.internal.Advice.WHAT_TO_DO;
 
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.internal.GuardedCall;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.TxnCommands;
@@ -15,15 +16,24 @@ import java.util.Optional;
 final class SagaAdvice {
     private static final String LATE_SUCCESS = "late-success";
     private static final String NO_WORK_BY_HAND = "Only if nobody has done or undone work by hand. ";
-    private static final String SAME_VALUE = "The value must equal the one that the application would send. A later"
-            + " signal with another value fails in the application, and a person must then compare the two";
+    private static final String SEND_BY_HAND = "If the sender cannot repeat a lost signal, send it by hand. First check"
+            + " that the payment or other event has happened";
+    private static final String SAME_VALUE = "The value must have the identity that the application would send, such as"
+            + " the payment's id. If the signal has no identity, the whole value must be equal. Otherwise a later signal"
+            + " fails in the application, and a person must compare the two";
 
     private SagaAdvice() {}
 
     /** Returns the advice in the order in which to read it. */
-    static List<Advice> of(SagaDetails saga) {
+    static List<Advice> of(SagaDetails saga, Optional<MissingDefinition> missing) {
         List<Advice> advice = new ArrayList<>();
-        if (saga.waitsFor().isPresent()) {
+        missing.ifPresent(definition -> advice.add(Advice.of(
+                Role.RECOMMENDED,
+                saga.needsAttention() ? "first" : WHAT_TO_DO,
+                definition.text() + ". Until then, this saga neither continues, times out nor compensates")));
+        if (missing.isPresent() && !saga.needsAttention()) {
+            whileNoProcessRuns(saga).ifPresent(advice::add);
+        } else if (saga.waitsFor().isPresent()) {
             advice.addAll(waiting(saga));
         } else if (isStopped(saga)) {
             saga.stoppedCall().ifPresent(call -> advice.addAll(settling(saga, call)));
@@ -86,6 +96,12 @@ final class SagaAdvice {
         return advice;
     }
 
+    private static Optional<Advice> whileNoProcessRuns(SagaDetails saga) {
+        return SagaWaits.takesSignal(saga)
+                ? Optional.of(signal(saga, Role.OTHER, "if the signal is lost", SEND_BY_HAND))
+                : stop(saga, "before any work by hand", "A process may start and make the saga's call");
+    }
+
     /** A step that waits has no call to stop, check or settle. */
     private static List<Advice> waiting(SagaDetails saga) {
         if (SagaWaits.isUnreadable(saga)) {
@@ -93,15 +109,13 @@ final class SagaAdvice {
                     signal(saga, Role.RECOMMENDED, WHAT_TO_DO, "Send the signal again with a correct value"),
                     SagaChoices.advice(saga, false));
         }
-        String byHand =
-                "If the sender cannot repeat a lost signal, send it by hand. First check that the payment or other event has happened";
         if (SagaWaits.isOverdue(saga)) {
             return List.of(
                     signal(
                             saga,
                             Role.RECOMMENDED,
                             WHAT_TO_DO,
-                            "A late signal still continues the saga by itself. " + byHand),
+                            "A late signal still continues the saga by itself. " + SEND_BY_HAND),
                     retry(saga, Role.OTHER, "to wait again", "Wait for the signal again, with a new timeout"));
         }
         Advice nothing = Advice.of(
@@ -109,7 +123,7 @@ final class SagaAdvice {
                 WHAT_TO_DO,
                 "Nothing. After the wait, any process with this version of the saga continues it");
         return SagaWaits.takesSignal(saga)
-                ? List.of(nothing, signal(saga, Role.OTHER, "if the signal is lost", byHand))
+                ? List.of(nothing, signal(saga, Role.OTHER, "if the signal is lost", SEND_BY_HAND))
                 : List.of(nothing);
     }
 

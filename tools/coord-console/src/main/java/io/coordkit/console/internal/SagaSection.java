@@ -6,6 +6,7 @@ import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.SettleChoice;
@@ -51,11 +52,17 @@ public final class SagaSection implements Section, StoredValues {
 
     /** Returns the section with the open sagas of each name and version. */
     public Section versions() {
-        return new SummarySection(
-                "saga-versions",
-                "Saga versions",
-                SagaViews.OF_VERSIONS,
-                () -> admin.get().versions().stream().map(SagaViews::row).toList());
+        return new SummarySection("saga-versions", "Saga versions", SagaViews.OF_VERSIONS, this::versionRows);
+    }
+
+    private List<SectionRow> versionRows() {
+        SagaAdmin sagas = admin.get();
+        List<SagaAdmin.Version> versions = sagas.versions();
+        List<MissingDefinition> missing = sagas instanceof MissingDefinition.Source source
+                        && versions.stream().anyMatch(version -> version.withoutProcess() > 0)
+                ? source.missingDefinitions()
+                : List.of();
+        return versions.stream().map(version -> SagaViews.row(version, missing)).toList();
     }
 
     @Override

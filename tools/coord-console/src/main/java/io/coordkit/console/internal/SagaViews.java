@@ -5,12 +5,14 @@ import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Turns sagas into rows and details. Texts from steps lose their passwords here. */
 final class SagaViews {
@@ -78,17 +80,20 @@ final class SagaViews {
                                 .isPresent());
     }
 
-    static SectionRow row(SagaAdmin.Version version) {
+    static SectionRow row(SagaAdmin.Version version, List<MissingDefinition> missing) {
         RowCells cells = new RowCells()
                 .put("name", version.name())
                 .put("version", version.version())
                 .put("open", version.open())
                 .put("needing attention", version.needingAttention())
                 .put("without process", version.withoutProcess());
-        String attention = version.withoutProcess() == 0
-                ? ""
-                : "No running process has registered version " + version.version()
-                        + " with the steps of its open sagas. Start one that has. " + Runbook.UNFINISHED_SAGA.see();
+        String causes = missing.stream()
+                .filter(each -> each.name().equals(version.name()) && each.version() == version.version())
+                .map(MissingDefinition::text)
+                .reduce((first, second) -> first + ". " + second)
+                .orElse("No running process has registered version " + version.version()
+                        + " with the steps of its open sagas. Start one that has");
+        String attention = version.withoutProcess() == 0 ? "" : causes + ". " + Runbook.MISSING_DEFINITION.see();
         return new SectionRow(version.name() + " " + version.version(), "", cells.toMap(), List.of(), attention, null);
     }
 
@@ -122,6 +127,8 @@ final class SagaViews {
     }
 
     static ItemDetail detail(SagaDetails saga) {
+        Optional<MissingDefinition> missing =
+                saga instanceof MissingDefinition.Item item ? item.missingDefinition() : Optional.empty();
         RowCells facts = new RowCells()
                 .put("started", saga.started())
                 .putIfPresent("deadline", saga.deadline())
@@ -153,9 +160,14 @@ final class SagaViews {
                                 "changes",
                                 OF_CHANGES,
                                 saga.changes().stream().map(SagaViews::change).toList())),
-                saga.needsAttention() ? Runbook.SAGA : mayBeStuck ? Runbook.UNFINISHED_SAGA : null,
+                missing.isPresent()
+                        ? Runbook.MISSING_DEFINITION
+                        : saga.needsAttention() ? Runbook.SAGA : mayBeStuck ? Runbook.UNFINISHED_SAGA : null,
                 new Guide(
-                        cause(saga), SecretMasking.hide(saga.lastError()), SagaTimeline.of(saga), SagaAdvice.of(saga)));
+                        cause(saga),
+                        SecretMasking.hide(saga.lastError()),
+                        SagaTimeline.of(saga),
+                        SagaAdvice.of(saga, missing)));
     }
 
     private static String cause(SagaDetails saga) {

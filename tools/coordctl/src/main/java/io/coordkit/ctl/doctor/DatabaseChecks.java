@@ -57,9 +57,13 @@ final class DatabaseChecks {
     }
 
     static Connection connect(ConfiguredStore store, Duration timeout) throws SQLException {
+        return source(store, timeout).getConnection();
+    }
+
+    static UrlSource source(ConfiguredStore store, Duration timeout) {
         DriverLogin login = DriverLogin.of(store.settings(), store.keyStart(), store.uri());
         // A statement is cancelled first, which leaves the connection for the next check.
-        return new UrlSource(harmless(store.uri()), login, timeout, timeout.multipliedBy(2)).getConnection();
+        return new UrlSource(harmless(store.uri()), login, timeout, timeout.multipliedBy(2));
     }
 
     /** H2 would create a missing database, and run the script of {@code INIT}. */

@@ -10,8 +10,11 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.saga.SagaAdmin;
+import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.saga.SqlSagas;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -66,6 +69,7 @@ final class TableChecks {
     private final Statements sql;
     private final Dialect dialect;
     private final Optional<String> schema;
+    private final Set<String> fitting = new HashSet<>();
 
     TableChecks(ConfiguredStore store, Checklist list, Statements sql) {
         this.store = store;
@@ -82,7 +86,12 @@ final class TableChecks {
             case LOG -> needed(SchemaPart.LOG, store.tables());
             case XA -> needed(SchemaPart.XA, store.tables());
             case PARTICIPANTS -> guards();
-            case SAGAS -> needed(SchemaPart.SAGAS, store.tables());
+            case SAGAS -> {
+                needed(SchemaPart.SAGAS, store.tables());
+                if (fitting.containsAll(store.tables())) {
+                    list.check("definitions", "No open saga lacks a process that can run it", this::definitions);
+                }
+            }
             case OUTBOX -> needed(SchemaPart.OUTBOX, store.tables());
         }
         if (store.use() == Use.PARTICIPANTS) {
@@ -90,6 +99,19 @@ final class TableChecks {
                     "lock wait",
                     "A locked row delays a step for a few seconds at most",
                     () -> dialect.lockWait(sql).flatMap(GuardedCalls::ifLong).ifPresent(list::warn));
+        }
+    }
+
+    /** Only warns, because a problem could stop the very deploy that registers the definition again. */
+    private void definitions() {
+        SqlSagas.Builder sagas = SqlSagas.builder(DatabaseChecks.source(store, list.timeout()));
+        schema.ifPresent(sagas::schema);
+        try (SagaAdmin admin = sagas.openAdmin()) {
+            for (MissingDefinition missing : ((MissingDefinition.Source) admin).missingDefinitions()) {
+                list.warn(
+                        "Open sagas cannot continue (" + missing.sagas() + "). " + missing.problem(),
+                        missing.remedy() + ". " + Runbook.MISSING_DEFINITION.see());
+            }
         }
     }
 
@@ -164,6 +186,7 @@ final class TableChecks {
         }
         tables.check(sql, name, part.owner());
         reportChanges(part, table);
+        fitting.add(name);
         Alert alert = ALERTS.get(name);
         if (alert != null
                 && sql.first(
