@@ -170,7 +170,7 @@ public enum SettleChoice {
         return next + ". Choose this only if " + condition;
     }
 
-    /** @param heading see {@link Advice#heading} */
+    /** Returns the advice that offers this choice. */
     public Advice advice(Advice.Role role, String heading, String command) {
         return new Advice(role, heading, label, text(), action(), command, "", null);
     }
