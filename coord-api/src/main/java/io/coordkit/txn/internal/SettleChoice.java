@@ -21,7 +21,7 @@ public enum SettleChoice {
             false,
             "An action",
             SettleChoice.RUN_AGAIN,
-            "Coordkit runs the action again, as a new call",
+            "Coordkit runs the action again. An outside call gets a new key",
             "none of the action's work exists now. Otherwise that work is done twice"),
     ABORTED_ACTION_DONE(
             true,
@@ -51,7 +51,7 @@ public enum SettleChoice {
             false,
             "A compensation",
             SettleChoice.RUN_AGAIN,
-            "Coordkit runs the compensation again, as a new call",
+            "Coordkit runs the compensation again. An outside call gets a new key",
             "nobody has reversed the step yet. Otherwise it is reversed twice, for example with a second refund"),
     LATE_CALL_DISMISSED(
             false,
@@ -83,24 +83,24 @@ public enum SettleChoice {
             "A confirm",
             SettleChoice.CONTINUE,
             "Coordkit does not run the confirm again. The branch ends as confirmed",
-            "the confirm's work is done exactly once, by the call or by you, and nothing else is reserved"),
+            "the confirm's work is done exactly once, by the call or by you, and this branch reserves nothing else"),
     CONFIRM_AGAIN(
             false,
             "A confirm",
             SettleChoice.RUN_AGAIN,
-            "Coordkit runs the confirm again, as a new call",
-            "the reservation is still open, and nobody has done the confirm's work. Otherwise it is done twice"),
+            "Coordkit runs the confirm again. An outside call gets a new key",
+            "the reservation is still open, and none of the confirm's work exists now. Otherwise it is done twice"),
     CANCEL_DONE(
             true,
             "A cancel",
             SettleChoice.CONTINUE,
             "Coordkit does not run the cancel again. The branch ends as cancelled",
-            "nothing is reserved any more, because the call or you have released the reservation"),
+            "nothing is reserved any more, for example because you have released the reservation"),
     CANCEL_AGAIN(
             false,
             "A cancel",
             SettleChoice.RUN_AGAIN,
-            "Coordkit runs the cancel again, as a new call",
+            "Coordkit runs the cancel again. An outside call gets a new key",
             "the reservation is still open. Otherwise it may be released twice");
 
     /** The usual label of {@link Advice#TOOK_EFFECT}. */

@@ -38,7 +38,7 @@ final class SagaAdvice {
         } else if (isStopped(saga)) {
             saga.stoppedCall().ifPresent(call -> advice.addAll(settling(saga, call)));
             if (saga.isRetrySafe()) {
-                advice.add(Advice.of(Role.OTHER, "to resume", NO_WORK_BY_HAND + "Remove the cause, and repeat the call")
+                advice.add(Advice.of(Role.OTHER, "to resume", NO_WORK_BY_HAND + "Remove the cause first. Coordkit repeats the call with the same key")
                         .by(SagaSection.RESUME, TxnCommands.saga("retry", saga.id())));
             } else if (isRefusedByGuard(saga)) {
                 advice.add(Advice.of(
