@@ -89,26 +89,23 @@ abstract class SignalsExample {
         });
     }
 
-    void move(String oldId, String newId, Reminder later) throws SQLException {
+    String move(String oldId, Reminder later) throws SQLException {
         Optional<SagaRun> old = kit.sagas().find(oldId); // empty once the finished saga is deleted
-        kit.outbox().inTransaction(connection -> {
-            replaceReminderId(connection, oldId, newId); // your own row; throws unless it has oldId
+        String newId = UUID.randomUUID().toString();
+        return kit.outbox().inTransaction(connection -> {
+            saveReminderId(connection, newId); // in your own table
             kit.sagas().start(connection, reminder, newId, later);
             if (old.isEmpty() || !old.get().cancel(connection, "Moved")) {
-                throw new IllegalStateException("The reminder has been sent"); // rolls everything back
+                throw new IllegalStateException("It is too late to move this reminder"); // rolls everything back
             }
-            return null;
+            return newId;
         });
     }
 
-    private static void replaceReminderId(Connection connection, String oldId, String newId) throws SQLException {
-        try (PreparedStatement update =
-                connection.prepareStatement("UPDATE basket SET reminder = ? WHERE reminder = ?")) {
-            update.setString(1, newId);
-            update.setString(2, oldId);
-            if (update.executeUpdate() == 0) {
-                throw new IllegalStateException("Another request has moved the reminder");
-            }
+    private static void saveReminderId(Connection connection, String id) throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement("UPDATE basket SET reminder = ?")) {
+            update.setString(1, id);
+            update.executeUpdate();
         }
     }
 
@@ -275,14 +272,13 @@ abstract class SignalsExample {
         Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
         kit.sagas().start(reminder, "first", new Reminder("first", tomorrow));
 
-        move("first", "second", new Reminder("second", tomorrow));
-        assertThatIllegalStateException()
-                .isThrownBy(() -> move("first", "twice", new Reminder("twice", Instant.EPOCH)));
-        kit.sagas().find("second").orElseThrow().endWait("wait");
+        String second = move("first", new Reminder("second", tomorrow));
+        assertThatIllegalStateException().isThrownBy(() -> move("first", new Reminder("twice", Instant.EPOCH)));
+        kit.sagas().find(second).orElseThrow().endWait("wait");
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThatIllegalStateException()
-                .isThrownBy(() -> move("second", "late", new Reminder("late", Instant.EPOCH)))
-                .withMessage("The reminder has been sent");
+                .isThrownBy(() -> move(second, new Reminder("late", Instant.EPOCH)))
+                .withMessage("It is too late to move this reminder");
 
         kit.awaitIdle(Duration.ofMinutes(1));
         assertThat(delivered).containsExactly("second");

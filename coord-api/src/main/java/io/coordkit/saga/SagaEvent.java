@@ -34,7 +34,10 @@ public interface SagaEvent extends CoordEvent {
         Duration took();
     }
 
-    /** The abort of a saga was stored. {@link SagaStatus#abortCause} tells why. */
+    /**
+     * The abort of a saga was stored. {@link SagaStatus#abortCause} tells why. A cancellation in the caller's transaction
+     * is reported only if Coordkit sees the commit, as in Spring. It is then reported even after a rollback to a savepoint.
+     */
     interface Aborted extends SagaEvent {}
 
     /** The end of a saga was stored. {@link SagaStatus#state} tells how it has ended. */

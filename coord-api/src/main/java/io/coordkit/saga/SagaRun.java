@@ -63,7 +63,8 @@ public interface SagaRun {
      *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @param reason 1 to 300 characters
-     * @return true if the saga has aborted earlier, or aborts with the commit; false if it is too late
+     * @return true only if this call cancels the saga. False if it is too late, and also if the saga has already
+     *     aborted. So of two callers that replace one saga, only the first gets true
      * @throws IllegalStateException if the connection has auto-commit, or leads to another database
      * @throws SQLException if a statement fails, or if another transaction keeps the saga's row locked for 5 s. Roll the
      *     transaction back then. Above {@code READ COMMITTED}, the saga's progress can cause a serialization failure

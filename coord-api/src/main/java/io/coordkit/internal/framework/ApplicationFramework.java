@@ -21,7 +21,7 @@ public interface ApplicationFramework {
 
     /** The message of {@link #requireNotEnded}. */
     String ENDED =
-            "A message, a saga, a signal or the id of an inbox cannot be stored, because the connection's transaction"
+            "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the connection's transaction"
                     + " has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW";
 
     /** Returns the framework for a part that the application has opened itself. */

@@ -14,6 +14,9 @@ public record MissingDefinition(String name, int version, long sagas, String pro
     /** An admin that can compare the open sagas with the running processes. */
     public interface Source {
         List<MissingDefinition> missingDefinitions();
+
+        /** Whether any running process has registered a definition. */
+        boolean hasProcesses();
     }
 
     /** The details of one saga. */

@@ -22,6 +22,9 @@ public interface ExactReader<T> extends PayloadReader<T> {
     /** Whether the bytes can be read exactly, and have the properties that the type writes, and no others. */
     boolean hasSameProperties(byte[] bytes) throws IOException;
 
+    /** Whether both are read as the same value, apart from the zones of times and the notation of numbers. */
+    boolean isEquivalent(byte[] first, byte[] second) throws IOException;
+
     /**
      * Finds a primitive property that the bytes lack, provided that they also have data in an unknown property. The writer
      * has then probably renamed the property, and it would be read as 0 or false. Either fact alone is usual when a

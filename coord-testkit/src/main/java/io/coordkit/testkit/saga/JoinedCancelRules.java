@@ -37,11 +37,15 @@ abstract class JoinedCancelRules extends SleepRules {
 
             moved = sagas.start(transaction, saga, id + "-2", "");
             assertThat(old.cancel(transaction, "moved")).isTrue();
-            assertThat(old.cancel(transaction, "again")).isTrue();
+            assertThat(old.cancel(transaction, "again")).isFalse();
             transaction.commit();
         }
 
         assertThat(awaitEnd(old, SagaState.COMPENSATED).reason()).isEqualTo("moved");
+        try (Connection transaction = transaction()) {
+            assertThat(old.cancel(transaction, "moved by a second request")).isFalse();
+            transaction.rollback();
+        }
         moved.endWait("day");
         awaitEnd(moved, SagaState.COMPLETED);
         assertThat(effects(id)).containsExactlyInAnyOrder("a", "undo a");

@@ -1,5 +1,6 @@
 package io.coordkit.codec;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
@@ -7,6 +8,7 @@ import io.coordkit.txn.internal.StrictReader;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -152,6 +154,15 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     }
 
     @Override
+    public final boolean isEquivalent(byte[] first, byte[] second) throws IOException {
+        return meaning(first).equals(meaning(second));
+    }
+
+    private String meaning(byte[] bytes) throws IOException {
+        return SortedJson.of(JsonTokens.normalized(JsonTokens.withInstants(print(read(bytes), true))));
+    }
+
+    @Override
     public final Optional<String> renamedProperty(byte[] bytes) throws IOException {
         String given = UTF_8.read(bytes);
         T value = read(given, false);
@@ -162,7 +173,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
             }
             Set<String> names = declaredNames();
             names.removeAll(StrictJson.computedNames(this));
-            return RenamedProperties.find(tree(given), tree(written), names);
+            return RenamedProperties.find(tree(given), tree(written), names, aliases());
         } catch (IOException | RuntimeException e) { // a receiver need not be able to write its class
             return Optional.empty();
         }
@@ -255,6 +266,16 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         return beans.keySet().stream()
                 .flatMap(bean -> layout(bean).names().stream())
                 .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private Set<String> aliases() throws IOException {
+        Set<String> aliases = new HashSet<>();
+        for (Class<?> bean : beans.keySet()) {
+            view(bean).members().stream()
+                    .flatMap(member -> Stream.ofNullable(member.annotations().get(JsonAlias.class)))
+                    .forEach(alias -> aliases.addAll(List.of(alias.value())));
+        }
+        return aliases;
     }
 
     final ClassLayout layout(Class<?> type) {

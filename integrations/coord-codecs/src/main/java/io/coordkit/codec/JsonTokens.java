@@ -2,6 +2,8 @@ package io.coordkit.codec;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -82,6 +84,21 @@ final class JsonTokens {
                         .map(number ->
                                 number.scale() < 0 && number.scale() > -30 ? number.toPlainString() : number.toString())
                         .orElse("$0"));
+    }
+
+    /** Returns the text with each time in UTC. */
+    static String withInstants(String json) {
+        return TOKEN.matcher(json).replaceAll(token -> {
+            try {
+                return '"'
+                        + ZonedDateTime.parse(token.group().replace("\"", ""))
+                                .toInstant()
+                                .toString()
+                        + '"';
+            } catch (DateTimeParseException e) {
+                return "$0";
+            }
+        });
     }
 
     /**

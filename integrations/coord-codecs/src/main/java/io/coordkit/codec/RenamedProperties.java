@@ -13,18 +13,23 @@ import org.jspecify.annotations.Nullable;
  * maps and lists. Not thread-safe.
  */
 final class RenamedProperties {
+    private final Set<String> aliases;
     private final List<Object> defaulted = new ArrayList<>();
     private boolean hasIgnoredData;
 
-    private RenamedProperties() {}
+    private RenamedProperties(Set<String> aliases) {
+        this.aliases = aliases;
+    }
 
     /**
      * Returns the name of the first property that has got its default, if the reader has also ignored data.
      *
      * @param settable the declared properties that are not computed
+     * @param aliases the further names under which the reader takes properties
      */
-    static Optional<String> find(@Nullable Object given, @Nullable Object written, Set<String> settable) {
-        RenamedProperties traces = new RenamedProperties();
+    static Optional<String> find(
+            @Nullable Object given, @Nullable Object written, Set<String> settable, Set<String> aliases) {
+        RenamedProperties traces = new RenamedProperties(aliases);
         traces.compare(given, written);
         return traces.defaulted.stream()
                 .map(String::valueOf)
@@ -43,13 +48,19 @@ final class RenamedProperties {
     }
 
     private void compareObjects(Map<?, ?> given, Map<?, ?> written) {
+        List<Object> ofAliases = new ArrayList<>();
+        given.forEach((name, value) -> {
+            if (aliases.contains(name) && !written.containsKey(name)) {
+                ofAliases.add(value);
+            }
+        });
         List<Object> underOtherNames = new ArrayList<>();
         written.forEach((name, value) -> {
             if (given.containsKey(name)) {
                 compare(given.get(name), value);
             } else if (!StrictJson.isEmpty(value)) {
-                underOtherNames.add(value); // for example through @JsonAlias
-            } else if (value instanceof Number || value instanceof Boolean) {
+                underOtherNames.add(value);
+            } else if ((value instanceof Number || value instanceof Boolean) && !ofAliases.remove(value)) {
                 defaulted.add(name);
             }
         });

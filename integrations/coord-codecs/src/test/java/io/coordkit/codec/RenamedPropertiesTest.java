@@ -31,6 +31,8 @@ class RenamedPropertiesTest {
             {"id":"a","amount":0,"coupon":null}          | ''
             {"id":"a","cents":0,"coupon":"x"}            | ''
             {"id":"a","price":5,"fees":[{}]}             | ''
+            {"id":"a","price":0,"coupon":"x"}            | ''
+            {"id":"a","amount":1900,"discount":0}        | cents
             {"id":"a","counts":{"amount":7}}             | ''
             {"key":"a","cents":5}                        | ''
             """)

@@ -102,7 +102,7 @@ final class JtaFramework implements ApplicationFramework {
             }
             if (status != Status.STATUS_ACTIVE) { // after a timeout, the caller still relies on its transaction
                 throw new IllegalStateException(
-                        "A message, a saga, a signal or the id of an inbox cannot be stored, because the"
+                        "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the"
                                 + " JTA transaction is rollback-only or has ended. Look for a caught exception, or for the"
                                 + " timeout of the transaction");
             }

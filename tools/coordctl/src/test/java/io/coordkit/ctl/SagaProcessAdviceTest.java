@@ -82,6 +82,7 @@ class SagaProcessAdviceTest extends SagaOperator {
         start(first);
         awaitListed();
         sagas.close();
+        assertThat(ctl("doctor").out()).doesNotContain("cannot continue");
         inTheMiddle = "DO 0";
         sagas = open(ledger).register(Saga.named("order", 2, Codec.text()).pivot(refuse));
         assertThat(advice("first")).contains("No running process");

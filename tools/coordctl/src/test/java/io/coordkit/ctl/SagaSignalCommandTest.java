@@ -103,7 +103,7 @@ class SagaSignalCommandTest extends SagaOperator {
         startWaiting(order.step(paid).pivot(ship));
         send("if the signal is lost", "ten");
         assertThat(awaitListed()).contains("The signal's value is refused");
-        assertThat(offered()).containsExactly("signal", "discard", "cancel", "abandon");
+        assertThat(offered()).containsExactly("retry", "signal", "discard", "cancel", "abandon");
         assertThat(bars()).containsExactly("paid: signal STOPPED 0", "ship: action OPEN 1");
         follow("Discard the value");
         TxnShop.await("the new wait", () -> show().waitsFor().isPresent());
@@ -120,12 +120,33 @@ class SagaSignalCommandTest extends SagaOperator {
         assertThat(advice("to undo the saga")).contains("stops again at the unreadable signal");
         follow("to undo the saga");
         awaitListed();
-        assertThat(offered()).containsExactly("signal", "discard", "abandon");
+        assertThat(offered()).containsExactly("retry", "signal", "discard", "abandon");
         assertThat(advice("last resort")).contains("NOT compensated: 'paid'");
         send(WHAT, "12");
         awaitEnd(SagaState.COMPENSATED);
         assertThat(booked()).isEqualTo(-12);
         assertThat(shipped).isEmpty();
+    }
+
+    @Test
+    void unreadableValue_isReadAgain_afterADeploy() {
+        startWaiting(order.step(paid).pivot(ship));
+        sagas.close();
+        sagas = open(ledger);
+        sagas.signal("o", SagaSignal.named("paid", Codec.text()), "ten");
+        sagas.register(order.step(paid).pivot(ship));
+        awaitListed();
+        sagas.close();
+        SagaStep<String, String> words =
+                SagaStep.signal(SagaSignal.named("paid", Codec.text()), DAY, (step, input, value) -> {});
+        sagas = open(ledger)
+                .register(order.step(words)
+                        .pivot(SagaStep.local("ship", (step, input) -> shipped.add(step.result(words)))));
+
+        follow("if the step can read it now");
+
+        awaitEnd(SagaState.COMPLETED);
+        assertThat(shipped).containsExactly("ten");
     }
 
     @Test

@@ -19,7 +19,7 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(100));
 
-    /** Returns whether the saga has aborted, or aborts with the commit. */
+    /** Returns whether this call has cancelled the saga. */
     boolean in(Connection transaction) throws SQLException {
         return engine.transactions.store(transaction, "The cancellation of saga '" + saga.id() + "'", sql -> {
             try {
@@ -34,7 +34,7 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
     private boolean store(Statements sql, Connection transaction) throws SQLException {
         SagaRow row = lockIfCancellable(sql);
         if (!row.isCancellable()) {
-            return !row.cause.isEmpty();
+            return false;
         }
         SagaChange change = new SagaChange(row).cancel(reason);
         engine.store.sagas().write(sql, change); // the lock excludes other changes
@@ -49,7 +49,12 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
         long began = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             Optional<SagaRow> locked = table.lockIfFree(sql, saga.id());
-            SagaRow row = saga.requireSame(locked.isPresent() ? locked : table.find(sql, saga.id()));
+            SagaRow row = saga.requireSame(
+                    locked.isPresent()
+                            ? locked
+                            : table.find(sql, saga.id())
+                                    .or(() -> engine.store.find(
+                                            saga.id()))); // the caller's snapshot may be older than the saga
             if (locked.isPresent() || !row.isCancellable()) {
                 return row;
             }

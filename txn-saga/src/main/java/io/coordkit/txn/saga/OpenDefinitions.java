@@ -106,13 +106,13 @@ final class OpenDefinitions {
         String remedy = changed.isPresent()
                 ? keepBoth(lost)
                 : "Start a process that registers exactly these steps as version " + lost.version()
-                        + ". It may register other steps under the same version too";
+                        + ". If another definition has that version now, register both";
         return new MissingDefinition(lost.name(), lost.version(), lost.sagas(), problem, remedy);
     }
 
     /** A new version number alone would strand the sagas that have already started with the changed steps. */
     private static String keepBoth(Definition old) {
-        return "Register both definitions, each as version " + old.version()
-                + ", and keep each one until its sagas have finished";
+        return "Register both definitions as version " + old.version()
+                + " until that version has no open sagas, and start new sagas with a new version";
     }
 }

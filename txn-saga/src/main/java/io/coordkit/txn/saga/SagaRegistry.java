@@ -59,8 +59,8 @@ final class SagaRegistry {
         if (added.saga().toString().equals(known.saga().toString())) {
             log.warn(
                     "{} is registered twice, and the second definition {}. Each open saga keeps its own steps, and a new"
-                            + " saga gets the definition that you pass to start. Remove the old definition when its sagas"
-                            + " have finished",
+                            + " saga gets the definition that you pass to start. Start new sagas with a new version, and"
+                            + " remove both definitions when their version has no open sagas",
                     added.saga(),
                     added.steps().differenceFrom(known.steps()));
         }

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.util.Objects;
@@ -51,7 +52,16 @@ final class SignalValue<V> {
         if (StoredVersion.isSameValue(own, stored, bytes)) {
             return Match.SAME;
         }
-        return signal.identity().isEmpty() && StoredVersion.isFormatOf(own, stored) ? Match.DIFFERENT : Match.UNKNOWN;
+        if (signal.identity().isPresent() || !StoredVersion.isFormatOf(own, stored)) {
+            return Match.UNKNOWN;
+        }
+        try {
+            return own instanceof ExactReader<?> exact && exact.isEquivalent(stored.clone(), bytes.clone())
+                    ? Match.SAME
+                    : Match.DIFFERENT;
+        } catch (IOException | RuntimeException e) {
+            return Match.UNKNOWN;
+        }
     }
 
     private Match compareIdentities(byte[] stored) {

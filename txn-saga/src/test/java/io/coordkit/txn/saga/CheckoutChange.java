@@ -87,6 +87,10 @@ enum CheckoutChange {
             return saga;
         }
 
+        Build<P> withSignals(String... others) {
+            return new Build<>(List.of(others), steps, codec, payment, cents);
+        }
+
         SignalOutcome send(Sagas sagas, String id, String signal) {
             return sagas.signal(id, SagaSignal.named(signal, codec), payment);
         }

@@ -207,7 +207,7 @@ class DeploysTest {
         Saga<String> changed = CheckoutChange.RENAME_STEP.after.saga(name, 1);
         String steps = "with the steps step(signal 'paid'), pivot(local 'ship'). ";
         String difference = "The registered version 1 has pivot(local 'send') in place of pivot(local 'ship'). "
-                + "Register both definitions, each as version 1";
+                + "Register both definitions as version 1";
         try (Sagas shop = open(changed);
                 SagaAdmin tool = SqlSagas.builder(DATABASE.pool()).openAdmin()) {
             SqlSagaAdmin admin = (SqlSagaAdmin) shop.admin();
@@ -251,6 +251,29 @@ class DeploysTest {
                 shop.find(name + version).orElseThrow().await(LONG);
             }
             assertThat(DATABASE.effects(name + version)).containsExactly(version == 1 ? "paid 0" : "paid 1900");
+        }
+    }
+
+    @Test
+    void aRenamedPropertyOfASignalThatIsTaken_isALimit_unlessTheVersionIsRaised() throws Exception {
+        Build<?> before = CheckoutChange.RENAME_PRIMITIVE.before;
+        Saga<String> old = before.withSignals("paid", "packed").saga(name, 1);
+        for (int version : List.of(1, 2)) {
+            Saga<String> changed = CheckoutChange.RENAME_PRIMITIVE
+                    .after
+                    .withSignals("paid", "packed")
+                    .saga(name, version);
+            Order order = new Order(name + version, List.of());
+            try (Sagas first = open(old)) {
+                first.start(old, order.id(), "");
+                before.send(first, order.id(), "paid");
+                assertThat(awaitRest(first, order).step()).hasValue("packed");
+            }
+            try (Sagas shop = version == 1 ? open(changed) : open(old, changed)) {
+                shop.find(order.id()).orElseThrow().cancel("returned");
+                shop.find(order.id()).orElseThrow().await(LONG);
+            }
+            assertThat(DATABASE.effects(order.id())).containsExactly(version == 1 ? "refunded 0" : "refunded 1900");
         }
     }
 

@@ -159,6 +159,11 @@ class H2SagaGuardTest extends GuardCases {
         }
 
         @Override
+        public boolean isEquivalent(byte[] first, byte[] second) {
+            return false;
+        }
+
+        @Override
         public boolean hasAllProperties(byte[] bytes) {
             return true;
         }

@@ -8,7 +8,11 @@ import io.coordkit.codec.JacksonCodecs;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.saga.SignalValue.Match;
+import java.math.BigDecimal;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +48,23 @@ class SignalValueTest {
 
     private static Match match(SagaSignal<Payment> signal, String stored) {
         return new SignalValue<>(signal, SENT).compare(JSON, stored.getBytes(UTF_8));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"euros":19.9,"at":"2030-06-01T08:00:00Z"}       | SAME
+            {"euros":19.90,"at":1906531200.000000000}        | SAME
+            {"euros":19.91,"at":"2030-06-01T08:00:00Z"}      | DIFFERENT
+            {"euros":19.90,"at":"2030-06-01T10:00:00Z"}      | DIFFERENT
+            """)
+    void withoutAnIdentity_timesAreComparedByInstant_andNumbersByValue(String stored, Match expected) {
+        record Booking(BigDecimal euros, ZonedDateTime at) {}
+        Booking sent = new Booking(new BigDecimal("19.90"), SENT.at().atZoneSameInstant(ZoneId.of("Europe/Berlin")));
+        for (Codec<Booking> codec :
+                List.of(JacksonCodecs.of(Booking.class), JacksonCodecs.of(new JsonMapper(), Booking.class))) {
+            assertThat(new SignalValue<>(SagaSignal.named("paid", codec), sent).compare(codec, stored.getBytes(UTF_8)))
+                    .isEqualTo(expected);
+        }
     }
 
     @Test

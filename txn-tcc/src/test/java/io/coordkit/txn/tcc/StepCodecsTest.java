@@ -146,6 +146,11 @@ class StepCodecsTest {
         }
 
         @Override
+        public boolean isEquivalent(byte[] first, byte[] second) {
+            return false;
+        }
+
+        @Override
         public boolean hasAllProperties(byte[] bytes) {
             return true;
         }

@@ -37,7 +37,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
         if (Boolean.TRUE.equals(isReadOnly)) {
             // Some databases would accept Coordkit's row, while Hibernate drops the application's changes.
             throw new IllegalStateException(
-                    "A message, a saga, a signal or the id of an inbox cannot be stored, because the"
+                    "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the"
                             + " current transaction is read-only. Remove readOnly from the @Transactional that begins it");
         }
         return isReadOnly != null || holder instanceof ThreadBoundConnection

@@ -38,7 +38,10 @@ final class SagaAdvice {
         } else if (isStopped(saga)) {
             saga.stoppedCall().ifPresent(call -> advice.addAll(settling(saga, call)));
             if (saga.isRetrySafe()) {
-                advice.add(Advice.of(Role.OTHER, "to resume", NO_WORK_BY_HAND + "Remove the cause first. Coordkit repeats the call with the same key")
+                advice.add(Advice.of(
+                                Role.OTHER,
+                                "to resume",
+                                NO_WORK_BY_HAND + "Remove the cause first. Coordkit repeats the call with the same key")
                         .by(SagaSection.RESUME, TxnCommands.saga("retry", saga.id())));
             } else if (isRefusedByGuard(saga)) {
                 advice.add(Advice.of(
@@ -107,6 +110,11 @@ final class SagaAdvice {
         if (SagaWaits.isUnreadable(saga)) {
             return List.of(
                     signal(saga, Role.RECOMMENDED, WHAT_TO_DO, "Send the signal again with a correct value"),
+                    retry(
+                            saga,
+                            Role.OTHER,
+                            "if the step can read it now",
+                            "After a deploy, let the step read the same value again"),
                     SagaChoices.advice(saga, false));
         }
         if (SagaWaits.isOverdue(saga)) {

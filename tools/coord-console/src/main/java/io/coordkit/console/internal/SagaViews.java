@@ -109,7 +109,9 @@ final class SagaViews {
             actions.add(SagaSection.SIGNAL);
         }
         if (!saga.state().isFinished()) {
-            if (saga.isRetrySafe() && (saga.needsAttention() || saga.attempts() > 0)) {
+            if (SagaWaits.isUnreadable(saga)) {
+                actions.add(SagaSection.RETRY);
+            } else if (saga.isRetrySafe() && (saga.needsAttention() || saga.attempts() > 0)) {
                 actions.add(SagaAdvice.isStopped(saga) ? SagaSection.RESUME : SagaSection.RETRY);
             }
             if (SagaAdvice.isRefusedByGuard(saga)) {
@@ -140,7 +142,7 @@ final class SagaViews {
                 .putIfPresent("stopped", saga.attentionSince())
                 .putIfPresent(
                         "next attempt",
-                        saga.nextAttempt().filter(any -> saga.waitsFor().isEmpty()))
+                        saga.nextAttempt().filter(any -> saga.waitsFor().isEmpty() && missing.isEmpty()))
                 .put("process", saga.owner())
                 .put("trace id", saga.traceId())
                 .put("revision", saga.revision());
@@ -164,7 +166,9 @@ final class SagaViews {
                         ? Runbook.MISSING_DEFINITION
                         : saga.needsAttention() ? Runbook.SAGA : mayBeStuck ? Runbook.UNFINISHED_SAGA : null,
                 new Guide(
-                        cause(saga),
+                        missing.isPresent() && !saga.needsAttention()
+                                ? "No running process can run this saga"
+                                : cause(saga),
                         SecretMasking.hide(saga.lastError()),
                         SagaTimeline.of(saga),
                         SagaAdvice.of(saga, missing)));
