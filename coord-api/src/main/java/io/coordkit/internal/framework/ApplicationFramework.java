@@ -151,7 +151,7 @@ public interface ApplicationFramework {
         /** Runs the application's code, with Coordkit's statements around it. */
         void work() throws SQLException;
 
-        /** Makes Coordkit's last writes and checks. Call this after all listeners and delayed writes. */
+        /** Makes Coordkit's last writes and checks, or leaves a write to the commit. Call this after all listeners and delayed writes. */
         void beforeCommit() throws SQLException;
 
         /** From now on, the lent connection accepts a commit or a rollback. */
@@ -159,6 +159,9 @@ public interface ApplicationFramework {
 
         /** Reports the end. False means a rollback, or an unknown result. */
         void ended(boolean isCommitted);
+
+        /** Whether the commit on the lent connection has failed, and has certainly not taken effect. */
+        boolean isCommitRefused();
 
         /** Restores the settings of an adopted connection. Call this before it returns to its pool. */
         void restore();

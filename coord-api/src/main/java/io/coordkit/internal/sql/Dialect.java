@@ -255,6 +255,16 @@ public interface Dialect {
     /** Whether this failure of a commit proves that the transaction was rolled back. */
     boolean isRefusedCommit(SQLException failure);
 
+    /** Empty if the database cannot take an update and a commit that depends on it in one round trip. */
+    Optional<UpdateAndCommit> updateAndCommit();
+
+    /** Runs an update, and commits the open transaction if the row was written. */
+    @FunctionalInterface
+    interface UpdateAndCommit {
+        /** Returns whether the row was written. After false or a failure, the caller must roll back. */
+        boolean run(Statements sql, RowUpdate update) throws SQLException;
+    }
+
     // Tables
 
     /** Returns the name in quotes, so that it can contain any character. */

@@ -322,6 +322,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public Optional<UpdateAndCommit> updateAndCommit() {
+        return Optional.empty();
+    }
+
+    @Override
     public String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }

@@ -572,6 +572,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public Optional<UpdateAndCommit> updateAndCommit() {
+        return Optional.empty();
+    }
+
+    @Override
     public String quote(String name) {
         return '`' + name.replace("`", "``") + '`';
     }

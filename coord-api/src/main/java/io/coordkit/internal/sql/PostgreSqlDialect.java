@@ -34,6 +34,11 @@ enum PostgreSqlDialect implements Dialect {
     /** The SQL states of failures of the connection, the server or the driver. A commit may stand after them. */
     private static final Pattern UNKNOWN_RESULT = Pattern.compile("(08|53|57|58|99|XX)...|40003|25P04");
 
+    /** Appears in the server's log, as a text that is no integer. */
+    private static final String NO_ROW = "Coordkit rolls this step back, because its row has changed meanwhile";
+
+    private static final String INVALID_TEXT = "22P02";
+
     @Override
     public DatabaseKind kind() {
         return DatabaseKind.POSTGRESQL;
@@ -438,6 +443,31 @@ enum PostgreSqlDialect implements Dialect {
         return state != null
                 && state.length() == 5
                 && !UNKNOWN_RESULT.matcher(state).matches();
+    }
+
+    @Override
+    public Optional<UpdateAndCommit> updateAndCommit() {
+        return Optional.of(PostgreSqlDialect::commitsWith);
+    }
+
+    /**
+     * Only a failure makes the server skip the commit. So without a row, a cast fails. A deferred trigger can fail with
+     * the same SQL state, but only this failure quotes our text, in any language of the server.
+     */
+    private static boolean commitsWith(Statements sql, RowUpdate update) throws SQLException {
+        try {
+            sql.executeAll(
+                    "WITH written AS (" + update.statement() + " RETURNING 1) SELECT CAST(CASE COUNT(*) WHEN 1 THEN '1'"
+                            + " ELSE '" + NO_ROW + "' END AS INT) FROM written; COMMIT",
+                    update.arguments());
+            return true;
+        } catch (SQLException e) {
+            if (INVALID_TEXT.equals(e.getSQLState())
+                    && String.valueOf(e.getMessage()).contains(NO_ROW)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -65,6 +65,14 @@ public class Statements {
         }
     }
 
+    /** Runs statements that are separated by semicolons, and ignores their results. */
+    final void executeAll(String sql, @Nullable Object... arguments) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {
+            bind(statement, arguments);
+            run(statement, statement::execute);
+        }
+    }
+
     /** Runs a statement, and returns the number of rows that it has written. */
     public final int update(String sql, @Nullable Object... arguments) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {

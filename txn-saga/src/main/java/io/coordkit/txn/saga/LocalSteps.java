@@ -63,11 +63,7 @@ final class LocalSteps {
             return isChanged;
         });
         SagaChange change = local.lend(connection -> call(code, connection));
-        local.last(() -> {
-            if (!table.write(sql, change)) {
-                throw new Overtaken(row);
-            }
-        });
+        local.writeLast(table.updateOf(change), () -> new Overtaken(row));
         return change;
     }
 

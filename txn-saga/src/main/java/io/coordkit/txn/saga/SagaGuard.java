@@ -82,7 +82,7 @@ final class SagaGuard {
     private TryReply runAction(LocalTransaction local, SagaCall call) throws SQLException {
         Optional<Payload> result = entry.refusingForbidden(call, () -> logic.act(local, call, mark(call)));
         if (result.isPresent()) {
-            table.storeResult(local.sql(), call, result.get());
+            table.storeResult(local, call, result.get());
         }
         return SagaGuardRow.done(result);
     }
@@ -93,7 +93,7 @@ final class SagaGuard {
                 .withBusinessCode(refusal.businessCode());
         try {
             return actOnce(plain, call, SagaGuardRow.REFUSED, local -> {
-                table.storeRefusal(local.sql(), call, cut);
+                table.storeRefusal(local, call, cut);
                 return TryReply.of(cut);
             });
         } catch (RefusedException tooOld) {

@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.PurgeCursor;
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
@@ -75,16 +76,22 @@ final class SagaGuardTable {
         return row.seen() == 1 ? Optional.empty() : Optional.of(row);
     }
 
-    void storeResult(Statements sql, SagaCall call, Payload result) throws SQLException {
-        sql.update("UPDATE " + table + " SET result = ?" + ONE, result.toByteArray(), key(call));
+    void storeResult(LocalTransaction local, SagaCall call, Payload result) {
+        storeLast(local, call, "result = ?", List.of(result.toByteArray()));
     }
 
-    void storeRefusal(Statements sql, SagaCall call, BranchReply.Refused refusal) throws SQLException {
-        sql.update(
-                "UPDATE " + table + " SET result = ?, business_code = ?" + ONE,
-                refusal.reason().getBytes(UTF_8),
-                refusal.businessCode(),
-                key(call));
+    void storeRefusal(LocalTransaction local, SagaCall call, BranchReply.Refused refusal) {
+        List<Object> values = List.of(refusal.reason().getBytes(UTF_8), refusal.businessCode());
+        storeLast(local, call, "result = ?, business_code = ?", values);
+    }
+
+    /** Completes the row that this transaction has inserted. */
+    private void storeLast(LocalTransaction local, SagaCall call, String columns, List<?> values) {
+        List<Object> arguments = new ArrayList<>(values);
+        arguments.addAll(key(call));
+        local.writeLast(
+                new RowUpdate("UPDATE " + table + " SET " + columns + ONE, arguments),
+                () -> new IllegalStateException("The guard row of " + call + " has vanished"));
     }
 
     void storeCompensated(Statements sql, SagaCall call) throws SQLException {

@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.internal.sql.CountedRows;
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import java.nio.charset.StandardCharsets;
@@ -183,6 +184,11 @@ final class SagaTable {
 
     /** Stores a change, unless the row has changed. A mark of doubt counts as a change. */
     boolean write(Statements sql, SagaChange change) throws SQLException {
+        return updateOf(change).run(sql);
+    }
+
+    /** The statement of {@link #write}. */
+    RowUpdate updateOf(SagaChange change) {
         String condition = change.before.isInDoubt ? " AND doubt = 1" : " AND doubt = 0";
         List<String> sets = new ArrayList<>();
         List<Object> arguments = new ArrayList<>();
@@ -197,7 +203,8 @@ final class SagaTable {
         });
         SagaRow row = change.before;
         String update = "UPDATE " + table + " SET " + String.join(", ", sets) + ONE + " AND epoch = ?" + condition;
-        return sql.update(update, arguments, row.id(), row.start.run(), row.epoch) == 1;
+        arguments.addAll(List.of(row.id(), row.start.run(), row.epoch));
+        return new RowUpdate(update, arguments);
     }
 
     /** Sets or removes the mark of doubt, in the transaction of a local step. Returns whether the row has changed. */

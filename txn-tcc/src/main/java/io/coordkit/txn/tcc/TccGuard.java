@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * back. To recognise late tries, a cancel without a try also writes a row. A refusal rolls back the local transaction,
  * including the counter.
  *
- * <p>If the try returns a result, one more statement stores it in the row. Repeated tries, the confirm and the cancel
+ * <p>If the try returns a result, the last statement stores it in the row. Repeated tries, the confirm and the cancel
  * read it from there. It stays until the row is deleted.
  *
  * <p>A branch is in doubt if a stored procedure has committed in the middle of an operation. The operation may then be
@@ -175,7 +175,7 @@ final class TccGuard<Q, R> {
                 () -> lend(local, call, lent -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call))));
         Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {
-            table.storeResult(local.sql(), call, result.get());
+            table.storeResult(local, call, result.get());
         }
         if (holds != null) {
             local.last(holds::check);

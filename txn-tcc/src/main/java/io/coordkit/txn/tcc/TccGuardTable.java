@@ -2,7 +2,9 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.CountedRows;
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.ResultSet;
@@ -70,8 +72,9 @@ final class TccGuardTable {
     }
 
     /** Stores the result of the try that has just inserted the branch's row. */
-    void storeResult(Statements sql, BranchCall call, Payload result) throws SQLException {
-        sql.update("UPDATE " + table + " SET result = ?" + ONE, result.toByteArray(), call.gid(), call.branch());
+    void storeResult(LocalTransaction local, BranchCall call, Payload result) {
+        List<Object> arguments = List.of(result.toByteArray(), call.gid(), call.branch());
+        local.writeLast(new RowUpdate("UPDATE " + table + " SET result = ?" + ONE, arguments), () -> vanished(call));
     }
 
     /** @param bytes empty if the try stored no result, which is not the same as a result of zero bytes */
@@ -121,7 +124,11 @@ final class TccGuardTable {
 
     /** Reads the row after {@link #insert}. */
     TccGuardRow existing(Statements sql, BranchCall call) throws SQLException {
-        return find(sql, call).orElseThrow(() -> new IllegalStateException("guard row of " + call + " vanished"));
+        return find(sql, call).orElseThrow(() -> vanished(call));
+    }
+
+    private static IllegalStateException vanished(BranchCall call) {
+        return new IllegalStateException("guard row of " + call + " vanished");
     }
 
     /**

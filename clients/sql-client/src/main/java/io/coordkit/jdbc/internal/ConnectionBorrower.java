@@ -158,6 +158,11 @@ public final class ConnectionBorrower {
                 || knownPool().filter(pool -> pool.isExactly(source)).isPresent();
     }
 
+    /** Whether no wrapper and no JTA can take part in the transactions of the connections, or tie them to a thread. */
+    boolean lendsPlainConnections() {
+        return isBarePool() && !hasUnseenJta();
+    }
+
     public StatementWatchdog watchdog() {
         return watchdog;
     }

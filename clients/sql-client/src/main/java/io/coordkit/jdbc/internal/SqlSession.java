@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.pool.RawConnection;
@@ -101,6 +102,23 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
             connection.commit();
             return true;
         });
+    }
+
+    /**
+     * Whether {@link #commitWith} is possible. A wrapper of the pool may ignore {@code commit}, add writes to it, or refuse
+     * a text with two statements.
+     */
+    public boolean canCommitWithUpdate() {
+        return dialect().updateAndCommit().isPresent() && owner.lendsPlainConnections();
+    }
+
+    /** Runs the update and the commit in one round trip. Returns false, and commits nothing, if no row was written. */
+    public boolean commitWith(RowUpdate update) throws SQLException {
+        boolean isCommitted = dialect().updateAndCommit().orElseThrow().run(this, update);
+        if (isCommitted) {
+            commit(); // tells the pool; the driver sends nothing
+        }
+        return isCommitted;
     }
 
     /** Rolls back what the open transaction has written so far. If that fails, the connection is dropped. */

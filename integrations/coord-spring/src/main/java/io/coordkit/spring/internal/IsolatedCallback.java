@@ -1,5 +1,6 @@
 package io.coordkit.spring.internal;
 
+import io.coordkit.internal.framework.ApplicationFramework;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,18 +10,22 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * A callback whose failure after the commit is only logged. Spring would skip all later callbacks. In a list of
  * confirms, those belong to other orders.
+ *
+ * <p>The callback also learns of a rollback where Spring takes the failed commit for unknown. Coordkit's last write may be
+ * part of that commit, and fails in ordinary situations, such as a cancelled saga.
  */
-record IsolatedCallback(TransactionSynchronization callback) implements TransactionSynchronization {
+record IsolatedCallback(TransactionSynchronization callback, ApplicationFramework.Transaction transaction)
+        implements TransactionSynchronization {
     private static final Logger log = LoggerFactory.getLogger(IsolatedCallback.class);
 
     /** Wraps the callbacks of this thread's transaction, except one. Call this in its {@code beforeCompletion}. */
-    static void wrapAllExcept(TransactionSynchronization own) {
+    static void wrapAllExcept(TransactionSynchronization own, ApplicationFramework.Transaction transaction) {
         List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
         TransactionSynchronizationManager.clearSynchronization();
         TransactionSynchronizationManager.initSynchronization();
         for (TransactionSynchronization each : all) {
             TransactionSynchronizationManager.registerSynchronization(
-                    each.equals(own) ? each : new IsolatedCallback(each));
+                    each.equals(own) ? each : new IsolatedCallback(each, transaction));
         }
     }
 
@@ -55,6 +60,6 @@ record IsolatedCallback(TransactionSynchronization callback) implements Transact
 
     @Override
     public void afterCompletion(int status) {
-        callback.afterCompletion(status);
+        callback.afterCompletion(transaction.isCommitRefused() ? STATUS_ROLLED_BACK : status);
     }
 }

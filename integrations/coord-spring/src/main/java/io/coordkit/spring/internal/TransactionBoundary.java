@@ -151,7 +151,7 @@ final class TransactionBoundary implements TransactionSynchronization {
         isEnding = true;
         duringWork.close();
         transaction.allowEnd();
-        IsolatedCallback.wrapAllExcept(this);
+        IsolatedCallback.wrapAllExcept(this, transaction);
     }
 
     @Override

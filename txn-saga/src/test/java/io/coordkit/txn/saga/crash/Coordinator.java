@@ -35,12 +35,12 @@ final class Coordinator implements AutoCloseable {
     Coordinator(String... arguments) {
         Duration longest = Duration.ofMinutes(10);
         points = new Points("coordinator", Path.of(arguments[0]));
-        pool = Books.pool(arguments[1], CONNECTIONS);
+        pool = WatchedCommits.pool(arguments[1], CONNECTIONS, points);
         calls = new WatchedCalls(
                 HttpEndpoints.sagaParticipant(
                         URI.create(arguments[2]), Participant.ACCESS, HttpClient.newHttpClient(), longest),
                 points);
-        sagas = Patiently.open(SqlSagas.builder(WatchedCommits.in(pool, points))
+        sagas = Patiently.open(SqlSagas.builder(pool)
                 .participant("bank", calls)
                 .lease(Duration.ofSeconds(2))
                 .pollInterval(Duration.ofMillis(300))

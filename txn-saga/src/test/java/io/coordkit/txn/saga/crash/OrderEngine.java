@@ -29,10 +29,10 @@ final class OrderEngine implements AutoCloseable {
     /** @param threads more than the steps that stop, or wait for an early payment */
     OrderEngine(String url, OrderMarks marks, int threads, Duration lease) {
         this.marks = marks;
-        pool = Books.pool(url, threads + 5);
+        pool = WatchedCommits.pool(url, threads + 5, marks);
         patient = definition("patient", Duration.ofHours(1));
         hurried = definition("hurried", Duration.ofSeconds(1));
-        sagas = Patiently.open(SqlSagas.builder(WatchedCommits.in(pool, marks))
+        sagas = Patiently.open(SqlSagas.builder(pool)
                 .lease(lease)
                 .pollInterval(Duration.ofMillis(300))
                 .maxAttempts(Integer.MAX_VALUE)

@@ -26,9 +26,9 @@ final class Participant implements AutoCloseable {
     /** @param arguments the folder of the points, the URL of the database, and the port */
     Participant(String... arguments) throws IOException {
         points = new Points("participant", Path.of(arguments[0]));
-        pool = Books.pool(arguments[1], THREADS + 2);
+        pool = WatchedCommits.pool(arguments[1], THREADS + 2, points);
         GuardedSagaParticipantBuilder bank = GuardedSagaParticipant.on(
-                        WatchedCommits.in(pool, points),
+                        pool,
                         Transfer.BANK,
                         (step, amount) -> Books.book(
                                 step.connection(), step.sagaId(), step.call().step(), amount),

@@ -1,5 +1,7 @@
 package io.coordkit.txn.saga.crash;
 
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.DriverDataSource;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -7,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
@@ -34,7 +37,14 @@ final class WatchedCommits {
         <T extends @Nullable Object> T commit(String saga, Callable<T> commit) throws Exception;
     }
 
-    static DataSource in(DataSource source, Watcher watcher) {
+    /** Watches below the pool, because Coordkit sends no statement together with a commit through a wrapper of a pool. */
+    static HikariDataSource pool(String url, int size, Watcher watcher) {
+        HikariDataSource pool = Books.pool(url, size);
+        pool.setDataSource(in(new DriverDataSource(url, null, new Properties(), null, null), watcher));
+        return pool;
+    }
+
+    private static DataSource in(DataSource source, Watcher watcher) {
         return proxy(DataSource.class, (self, method, arguments) -> {
             Object result = invoke(source, method, arguments);
             return result instanceof Connection opened
@@ -52,12 +62,12 @@ final class WatchedCommits {
         }
         if (method.getName().equals("prepareStatement")
                 && WRITE.matcher((String) arguments[0]).find()) {
-            return watch(Objects.requireNonNull(call.call()));
+            return watch(Objects.requireNonNull(call.call()), ((String) arguments[0]).endsWith("; COMMIT"));
         }
         return call.call();
     }
 
-    private PreparedStatement watch(Object write) {
+    private PreparedStatement watch(Object write, boolean commits) {
         AtomicReference<String> about = new AtomicReference<>();
         return proxy(PreparedStatement.class, (self, method, arguments) -> {
             if (method.getParameterCount() == 2
@@ -67,7 +77,8 @@ final class WatchedCommits {
             }
             String saga = about.get();
             if (saga != null && method.getName().startsWith("execute")) {
-                if (connection.getAutoCommit()) {
+                if (commits || connection.getAutoCommit()) {
+                    uncommitted = null;
                     return watcher.commit(saga, () -> invoke(write, method, arguments));
                 }
                 uncommitted = saga;

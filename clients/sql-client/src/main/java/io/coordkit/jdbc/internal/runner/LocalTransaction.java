@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.ManagerConnection;
 import io.coordkit.jdbc.internal.SqlSession;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An open transaction in which both Coordkit and the application's code write. Not thread-safe. */
@@ -28,6 +30,7 @@ public final class LocalTransaction {
     private final TransactionEnd end = new TransactionEnd();
     private final List<Mark> marks = new ArrayList<>(1);
     private final List<CommitBlocker.Check> last = new ArrayList<>(1);
+    private @Nullable LastWrite lastWrite;
     private boolean isChecked;
     private @Nullable RuntimeException refusal;
 
@@ -219,6 +222,19 @@ public final class LocalTransaction {
         last.add(step);
     }
 
+    /**
+     * Writes a row after all {@link #last} steps, if possible in the round trip of the commit. A failure of the write is
+     * then one of the commit, so its result may be unknown. A transaction has at most one such write.
+     *
+     * @param ifNoRow is thrown if the update writes no row. Nothing is committed then
+     */
+    public void writeLast(RowUpdate update, Supplier<RuntimeException> ifNoRow) {
+        if (lastWrite != null) {
+            throw new IllegalStateException("Transaction '" + blocker.name() + "' already has its last write");
+        }
+        lastWrite = new LastWrite(update, ifNoRow);
+    }
+
     /** Runs the action if the transaction is committed, once its connection is given back. */
     public void afterCommit(Runnable action) {
         end.afterCommit.add(action);
@@ -241,11 +257,23 @@ public final class LocalTransaction {
         for (CommitBlocker.Check step : last) {
             step.run();
         }
+        if (lastWrite != null) {
+            send(lastWrite);
+        }
         if (!isChecked) {
             requireNotAborted();
         }
         if (!seesAllStatements()) {
             end.mayCommitUnseen();
+        }
+    }
+
+    /** On a session, also a framework commits through {@link #endsBy}. */
+    private void send(LastWrite write) throws SQLException {
+        if (sql instanceof SqlSession session && session.canCommitWithUpdate()) {
+            end.sendWithCommit(write);
+        } else if (!write.update().run(sql)) {
+            throw write.ifNoRow().get();
         }
     }
 

@@ -200,6 +200,11 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
+    public boolean isCommitRefused() {
+        return !attempts.isEmpty() && local().end().isRefused();
+    }
+
+    @Override
     public void restore() {
         if (adopted != null) {
             attempts.forEach(LocalTransaction::takeBack);

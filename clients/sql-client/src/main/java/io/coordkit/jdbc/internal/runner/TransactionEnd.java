@@ -21,7 +21,8 @@ final class TransactionEnd {
     private Result result = Result.NOT_COMMITTED;
     private volatile boolean isAllowed;
     private boolean isOver;
-    private @Nullable SQLException failure;
+    private @Nullable LastWrite withCommit;
+    private @Nullable Exception failure;
 
     private enum Result {
         NOT_COMMITTED,
@@ -46,6 +47,15 @@ final class TransactionEnd {
         return result == Result.COMMITTED;
     }
 
+    /** Whether the commit has failed, and has certainly not taken effect. */
+    boolean isRefused() {
+        return failure != null && result == Result.NOT_COMMITTED;
+    }
+
+    void sendWithCommit(LastWrite write) {
+        withCommit = write;
+    }
+
     /** Notes that the framework is about to commit on its own connection. */
     void mayCommitUnseen() {
         result = Result.UNKNOWN;
@@ -67,7 +77,14 @@ final class TransactionEnd {
         try {
             check.run();
             result = Result.UNKNOWN;
-            session.commit();
+            if (withCommit == null) {
+                session.commit();
+            } else if (!session.commitWith(withCommit.update())) {
+                result = Result.NOT_COMMITTED;
+                RuntimeException noRow = withCommit.ifNoRow().get();
+                failure = noRow;
+                throw noRow;
+            }
             reported(true);
             atCommit.forEach(Runnable::run);
         } catch (SQLException e) {
@@ -90,8 +107,11 @@ final class TransactionEnd {
 
     /** Throws the failure of the commit, if there was one. */
     void rethrowFailure() throws SQLException {
-        if (failure != null) {
-            throw failure;
+        if (failure instanceof SQLException checked) {
+            throw checked;
+        }
+        if (failure instanceof RuntimeException unchecked) {
+            throw unchecked;
         }
     }
 

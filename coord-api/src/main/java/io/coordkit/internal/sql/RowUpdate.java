@@ -1,0 +1,12 @@
+package io.coordkit.internal.sql;
+
+import java.sql.SQLException;
+import java.util.List;
+
+/** An {@code UPDATE} that names one row by its key, and may have further conditions. */
+public record RowUpdate(String statement, List<?> arguments) {
+    /** Returns whether the row was written. */
+    public boolean run(Statements sql) throws SQLException {
+        return sql.update(statement, arguments) == 1;
+    }
+}
