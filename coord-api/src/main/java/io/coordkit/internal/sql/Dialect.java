@@ -210,6 +210,9 @@ public interface Dialect {
      */
     boolean insertOrCount(Statements sql, CountedRows rows, List<?> key, List<?> arguments) throws SQLException;
 
+    /** Whether an update can end in {@code RETURNING} and a list of columns, and then works as a query. */
+    boolean returnsUpdatedRows();
+
     /** The JDBC type for a text that is compared with a column of any type. */
     int openType();
 

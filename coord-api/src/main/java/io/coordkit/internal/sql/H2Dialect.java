@@ -258,6 +258,11 @@ enum H2Dialect implements Dialect {
         return Types.VARCHAR;
     }
 
+    @Override
+    public boolean returnsUpdatedRows() {
+        return false;
+    }
+
     /** H2 locks no gaps, and checks the condition again for each row that it has locked. */
     @Override
     public int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException {

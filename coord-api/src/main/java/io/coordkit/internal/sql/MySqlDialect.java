@@ -420,6 +420,11 @@ enum MySqlDialect implements Dialect {
         return Types.VARCHAR;
     }
 
+    @Override
+    public boolean returnsUpdatedRows() {
+        return false;
+    }
+
     /**
      * A {@code DELETE} locks each row that it looks at, and the gap before that row. If it meets a locked row, it waits
      * and keeps all these locks. Then nobody can insert into these gaps. So the keys are first read without a lock.

@@ -344,6 +344,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public boolean returnsUpdatedRows() {
+        return true;
+    }
+
+    @Override
     public int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException {
         String which = rows.condition() + rows.orderBy();
         return sql.update(delete(rows.table().qualified(), which, Integer.toString(limit)), rows.arguments());

@@ -197,8 +197,22 @@ final class TccGuard<Q, R> {
     }
 
     private void confirm(LocalTransaction local, BranchCall call) throws SQLException {
-        if (table.endTried(local.sql(), call, TccGuardRow.State.CONFIRMED) || confirmAfterReading(local, call)) {
-            mustNotRefuse(local, call, steps::onConfirm);
+        end(local, call, TccGuardRow.State.CONFIRMED, () -> confirmAfterReading(local, call), steps::onConfirm);
+    }
+
+    /** @param afterReading decides the unusual cases, and returns whether the business logic must run */
+    private void end(
+            LocalTransaction local,
+            BranchCall call,
+            TccGuardRow.State state,
+            Statements.Call<Boolean> afterReading,
+            TccSteps.End<Q, R> step)
+            throws SQLException {
+        Optional<TccGuardTable.Result> usual = table.endTried(local.sql(), call, state, hasResults());
+        if (usual.isPresent()) {
+            mustNotRefuse(local, call, step, usable(usual.get()));
+        } else if (afterReading.run()) {
+            mustNotRefuse(local, call, step, storedResult(local, call));
         }
     }
 
@@ -245,11 +259,8 @@ final class TccGuard<Q, R> {
 
     /** Inserts first, because on MySQL an update of a missing row would lock the gap, and stop other branches. */
     private void cancel(LocalTransaction local, BranchCall call) throws SQLException {
-        if (table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
-            return;
-        }
-        if (table.endTried(local.sql(), call, TccGuardRow.State.CANCELLED) || cancelAfterReading(local, call)) {
-            mustNotRefuse(local, call, steps::onCancel);
+        if (!table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
+            end(local, call, TccGuardRow.State.CANCELLED, () -> cancelAfterReading(local, call), steps::onCancel);
         }
     }
 
@@ -278,8 +289,10 @@ final class TccGuard<Q, R> {
      * Runs the business logic of a confirm or cancel. If the logic refuses, this counts as a failure, and the call is
      * repeated.
      */
-    private void mustNotRefuse(LocalTransaction local, BranchCall call, TccSteps.End<Q, R> step) throws SQLException {
-        R result = codecs.read(call, storedResult(local, call));
+    private void mustNotRefuse(
+            LocalTransaction local, BranchCall call, TccSteps.End<Q, R> step, Optional<Payload> stored)
+            throws SQLException {
+        R result = codecs.read(call, stored);
         try {
             lend(local, call, lent -> {
                 step.run(new StepContext(call, lent, null), codecs.request(call), result);

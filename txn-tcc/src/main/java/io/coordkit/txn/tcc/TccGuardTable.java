@@ -135,10 +135,19 @@ final class TccGuardTable {
      * Gives the row that state, if the same coordinator has tried the branch with the same values. In all other cases,
      * {@link TccGuardRow#admit} must decide.
      *
-     * @return whether the row has changed
+     * @param readsResult false to leave the columns alone, and return a result without bytes
+     * @return the result of the try; empty if the row has not changed
      */
-    boolean endTried(Statements sql, BranchCall call, TccGuardRow.State state) throws SQLException {
-        return sql.update(end, endValues(call, state)) == 1;
+    Optional<Result> endTried(Statements sql, BranchCall call, TccGuardRow.State state, boolean readsResult)
+            throws SQLException {
+        List<Object> values = endValues(call, state);
+        if (readsResult && sql.dialect().returnsUpdatedRows()) {
+            return sql.first(this::result, end + " RETURNING result" + layout.ifNotes(", notes"), values);
+        }
+        if (sql.update(end, values) != 1) {
+            return Optional.empty();
+        }
+        return Optional.of(readsResult ? result(sql, call) : new Result(Optional.empty(), BranchNotes.read(null)));
     }
 
     /**

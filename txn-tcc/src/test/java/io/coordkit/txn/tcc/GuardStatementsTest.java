@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -118,6 +120,29 @@ class GuardStatementsTest {
             assertThat(call(stock, "returned", CANCEL)).containsExactly("INSERT", "UPDATE", "COMMIT");
         }
         assertThat(effects).containsExactly(TRY, CONFIRM, TRY, CANCEL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PostgreSQL, UPDATE COMMIT", "MariaDB, UPDATE SELECT COMMIT"})
+    void confirmAndCancel_getTheResultFromTheirUpdate_ifTheDatabaseCan(String database, String expected)
+            throws Exception {
+        pool.setJdbcUrl(database.equals("MariaDB") ? mariaDb() : postgreSql());
+        pool.setMaximumPoolSize(2);
+        List<String> results = new CopyOnWriteArrayList<>();
+        TccSteps.End<String, String> end = (step, request, result) -> results.add(String.valueOf(result));
+        try (GuardedParticipant stock = GuardedParticipant.on(
+                        (DataSource) watched(DataSource.class, pool, ""),
+                        ParticipantType.of("stock", Codec.text(), Codec.text()),
+                        TccSteps.of((step, request) -> step.gid(), end, end))
+                .asksNobody()
+                .open()) {
+            call(stock, "sold", TRY);
+            call(stock, "returned", TRY);
+
+            assertThat(String.join(" ", call(stock, "sold", CONFIRM))).isEqualTo(expected);
+            assertThat(String.join(" ", call(stock, "returned", CANCEL))).isEqualTo("INSERT " + expected);
+        }
+        assertThat(results).containsExactly("sold", "returned");
     }
 
     @ParameterizedTest
