@@ -123,6 +123,9 @@ public interface Dialect {
     /** Whether the database refuses writes, as a replica does. */
     boolean isReadOnly(Statements sql) throws SQLException;
 
+    /** Whether switching auto-commit on or off takes a round trip that is worth another thread. */
+    boolean sendsAutoCommit();
+
     /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
     void endAbandonedTransaction(Connection connection) throws SQLException;
 

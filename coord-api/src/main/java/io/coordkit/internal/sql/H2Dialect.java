@@ -134,6 +134,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean sendsAutoCommit() {
+        return false;
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }

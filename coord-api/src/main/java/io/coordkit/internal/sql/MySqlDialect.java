@@ -238,6 +238,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean sendsAutoCommit() {
+        return true;
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }

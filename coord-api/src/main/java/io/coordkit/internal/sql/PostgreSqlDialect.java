@@ -150,6 +150,11 @@ enum PostgreSqlDialect implements Dialect {
         return sql.one(row -> row.getBoolean(1), "SELECT current_setting('transaction_read_only') = 'on'");
     }
 
+    @Override
+    public boolean sendsAutoCommit() {
+        return false;
+    }
+
     /**
      * A rollback also undoes {@code SET}. HikariCP sets the schema of a new connection in a transaction that it leaves
      * open. So a transaction that has written nothing is committed, and the application keeps its schema.

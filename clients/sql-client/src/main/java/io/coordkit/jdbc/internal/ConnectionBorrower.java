@@ -61,6 +61,7 @@ public final class ConnectionBorrower {
     private final int setSize;
     private final Threads threads = Threads.ofOpener();
     private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
+    private final BackgroundReturns returns = new BackgroundReturns(pool("coordkit-sql-return", BORROWERS));
     private final StatementWatchdog watchdog = new StatementWatchdog(threads);
     private volatile @Nullable Dialect dialect;
     private volatile @Nullable ServerTraits traits;
@@ -165,6 +166,10 @@ public final class ConnectionBorrower {
 
     public StatementWatchdog watchdog() {
         return watchdog;
+    }
+
+    BackgroundReturns returns() {
+        return returns;
     }
 
     public Optional<PoolAccount> account() {
@@ -323,7 +328,6 @@ public final class ConnectionBorrower {
     /** @param keeper gets a good connection of the pool, if it wants one */
     void giveBack(
             SqlSession session, RawConnection borrowed, SqlSession.Health health, @Nullable SpareConnection keeper) {
-        watchdog.forget(session);
         if (health != SqlSession.Health.GOOD) {
             drop(borrowed, health);
         } else if (session.returnsToPool()) {

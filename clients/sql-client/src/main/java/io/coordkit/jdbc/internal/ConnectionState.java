@@ -90,6 +90,10 @@ final class ConnectionState {
         return autoCommitBefore;
     }
 
+    boolean hasChangedAutoCommit() {
+        return autoCommit != autoCommitBefore;
+    }
+
     Duration answerLimit() {
         return Duration.ofMillis(timeout);
     }

@@ -303,8 +303,14 @@ public final class SqlExecutor {
         return Optional.empty();
     }
 
-    /** Returns the spare connection to the pool. The executor can still be used, and {@link #reserve} called again. */
+    /**
+     * Returns the spare connection to the pool, and waits for the connections of ended steps. The executor can still be
+     * used, and {@link #reserve} called again.
+     */
     public void release() {
+        if (use == ConnectionUse.USER_CODE) {
+            connections.returns().await();
+        }
         Reserved mine = reserved.getAndSet(null);
         if (mine != null) {
             connections.apart(mine.release());

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -34,6 +35,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private boolean runsUserCode;
     private boolean isClosed;
     private boolean returnsToPool;
+    private @Nullable ConnectionBudget ofBackgroundReturn;
 
     /** What is known about the connection, from the best to the worst. */
     enum Health {
@@ -195,6 +197,16 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         return returnsToPool;
     }
 
+    /**
+     * Lets {@link #close} return before the connection is back, if that saves a round trip. No transaction may be open,
+     * because switching auto-commit on would commit it later.
+     */
+    public void mayReturnInBackground(ConnectionBudget budget) {
+        if (dialect().sendsAutoCommit() && state.hasChangedAutoCommit() && owner.lendsPlainConnections()) {
+            ofBackgroundReturn = budget;
+        }
+    }
+
     /** Gives the connection back as it came. */
     @Override
     public void close() {
@@ -202,6 +214,15 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
             return;
         }
         isClosed = true;
+        owner.watchdog().forget(this);
+        if (ofBackgroundReturn == null) {
+            giveBack();
+        } else {
+            owner.returns().run(ofBackgroundReturn, this::giveBack);
+        }
+    }
+
+    private void giveBack() {
         if (health != Health.BROKEN) {
             try {
                 state.restore();

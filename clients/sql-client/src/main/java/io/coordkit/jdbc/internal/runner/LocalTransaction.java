@@ -32,6 +32,7 @@ public final class LocalTransaction {
     private final List<CommitBlocker.Check> last = new ArrayList<>(1);
     private @Nullable LastWrite lastWrite;
     private boolean isChecked;
+    private volatile boolean hasLateStatements;
     private @Nullable RuntimeException refusal;
 
     /**
@@ -295,7 +296,15 @@ public final class LocalTransaction {
 
     /** Runs a statement of the application. The caller's own transaction keeps its own limits. */
     <T> T limited(Statement statement, Duration queryTimeout, Statements.Call<T> call) throws SQLException {
+        if (end.isOver()) {
+            hasLateStatements = true;
+        }
         return sql instanceof LimitedStatements limits ? limits.runForUser(statement, queryTimeout, call) : call.run();
+    }
+
+    /** Whether a listener has used the connection after the end of the transaction. */
+    boolean hasLateStatements() {
+        return hasLateStatements;
     }
 
     CommitBlocker blocker() {

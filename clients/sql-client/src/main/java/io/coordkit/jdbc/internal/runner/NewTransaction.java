@@ -68,13 +68,19 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     public void onLentConnection(ApplicationFramework.Use use) throws SQLException {
         search().onLentConnection(session -> {
             requireSameDatabase(session.connection());
-            return takesShortcut(session)
-                    || session.inTransactionOfUser(
-                            work.setting(),
-                            () -> untilEnded(() -> {
-                                use.run(begin(session));
-                                return true;
-                            }));
+            if (takesShortcut(session)) {
+                return true;
+            }
+            session.inTransactionOfUser(
+                    work.setting(),
+                    () -> untilEnded(() -> {
+                        use.run(begin(session));
+                        return true;
+                    }));
+            if (!local().hasLateStatements()) { // restoring auto-commit commits them, which must precede our answer
+                session.mayReturnInBackground(runner.executor.budget());
+            }
+            return true;
         });
     }
 
