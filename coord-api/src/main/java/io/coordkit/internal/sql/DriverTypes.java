@@ -46,7 +46,7 @@ public final class DriverTypes {
     }
 
     /** Calls a getter of the driver's object. Empty if there is no such object, or this version has no such method. */
-    static Optional<Object> ask(Wrapper wrapper, String typeName, String getter) throws SQLException {
+    public static Optional<Object> ask(Wrapper wrapper, String typeName, String getter) throws SQLException {
         try {
             Optional<Unwrapped> driver = unwrap(wrapper, typeName);
             return driver.isPresent() ? Optional.of(driver.get().call(getter)) : Optional.empty();

@@ -59,6 +59,9 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         try {
             TwoPhaseSetting.SCAN_EVERY.find(settings).ifPresent(builder::scanEvery);
             TwoPhaseSetting.ONE_PHASE.find(settings).filter(wanted -> wanted).ifPresent(wanted -> builder.onePhase());
+            if (TwoPhaseSetting.LAZY_BEGIN.get(settings)) {
+                builder.lazyBegin();
+            }
             Optional<String> schema = StoreSetting.SCHEMA.find(settings);
             Settings databases = settings.below("databases");
             Set<String> names = new TreeSet<>(databases.names());

@@ -184,6 +184,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private final Map<String, String> schemas = new HashMap<>();
         private Duration scanEvery = TwoPhaseSetting.SCAN_EVERY.byDefault();
         private boolean onePhase;
+        private boolean lazyBegin;
 
         private Builder() {
             // Short, because the name is part of the XA ids.
@@ -256,6 +257,19 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         }
 
         /**
+         * Begins a branch on PostgreSQL together with the body's first statement, which saves one round trip for each
+         * database. It has no effect on read-only branches, on other databases, and behind a pooler such as PgBouncer.
+         *
+         * <p>A connection may have been lost since its last use. By default, the coordinator notices that and takes
+         * another one. With this setting, it does so only if the last use was at least 500 ms ago. Otherwise the body's
+         * first statement fails, and the transaction is rolled back.
+         */
+        public Builder lazyBegin() {
+            lazyBegin = true;
+            return this;
+        }
+
+        /**
          * Starts the coordinator. It begins at once to complete what other coordinators left unfinished: transactions
          * in the log, and branches in doubt in the databases.
          *
@@ -287,7 +301,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             OnePhaseCommit outcomes = onePhase ? new OnePhaseCommit() : null;
             try {
                 CoordinatorEngine coordinator = startEngine(identity -> {
-                    DatabaseOpener.openAll(databases.values(), schemas, identity, context, opened);
+                    DatabaseOpener.openAll(databases.values(), schemas, identity, lazyBegin, context, opened);
                     if (outcomes != null) {
                         opened.values().forEach(outcomes::add);
                     }

@@ -36,14 +36,24 @@ class PostgreSqlRoundTripsTest {
     }
 
     private TwoPhase withOneConnection(XADataSource source) {
-        return shop.open(shop.builder(XaDatabase.of("shop", source).withMaxConnections(1), false)
-                .scanEvery(Duration.ofHours(1)));
+        return shop.open(builder(source));
+    }
+
+    private TwoPhaseCoordinator.Builder builder(XADataSource source) {
+        return shop.builder(XaDatabase.of("shop", source).withMaxConnections(1), false)
+                .scanEvery(Duration.ofHours(1));
+    }
+
+    private XADataSource counted(String parameters) {
+        return XaSources.of(shop.url() + parameters + "&socketFactory=" + CountedSockets.class.getName());
+    }
+
+    private List<Integer> roundTrips(String parameters) throws Exception {
+        return roundTrips(withOneConnection(counted(parameters)));
     }
 
     /** Returns the round trips of several transactions. A pause of the machine adds a check of the connection. */
-    private List<Integer> roundTrips(String parameters) throws Exception {
-        TwoPhase coordinator = withOneConnection(
-                XaSources.of(shop.url() + parameters + "&socketFactory=" + CountedSockets.class.getName()));
+    private List<Integer> roundTrips(TwoPhase coordinator) throws Exception {
         List<Integer> counts = new ArrayList<>();
 
         for (int i = 0; i < RUNS; i++) {
@@ -62,6 +72,13 @@ class PostgreSqlRoundTripsTest {
     @ValueSource(strings = {"", "&prepareThreshold=0", "&autosave=conservative"})
     void aBranch_takesFourRoundTrips(String parameters) throws Exception {
         assertThat(roundTrips(parameters)).contains(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "&autosave=conservative"})
+    void withALazyBegin_aBranchTakesThreeRoundTrips(String parameters) throws Exception {
+        assertThat(roundTrips(shop.open(builder(counted(parameters)).lazyBegin())))
+                .contains(3);
     }
 
     @Test

@@ -88,7 +88,8 @@ final class MySqlXa implements XaServer {
                         row.getLong(1),
                         token,
                         "SET ROLE " + quoted(row.getString(2)),
-                        null),
+                        null,
+                        false),
                 "SELECT CONNECTION_ID(), CURRENT_ROLE(), GET_LOCK(CONCAT('" + LOCK_PREFIX
                         + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);

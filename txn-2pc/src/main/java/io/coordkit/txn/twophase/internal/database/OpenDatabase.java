@@ -55,7 +55,8 @@ public final class OpenDatabase implements BranchEndpoint {
     private final BranchCompletion completion;
     private final ThreadPoolExecutor workers;
 
-    private OpenDatabase(XaDatabase database, String user, Optional<String> schema, PartContext context) {
+    private OpenDatabase(
+            XaDatabase database, String user, Optional<String> schema, boolean lazyBegin, PartContext context) {
         this.name = database.name();
         XaConnector connector = new XaConnector(name, database.source(), database.answerTimeout());
         this.registration = new DatabaseRegistration(database, user, schema, connector, context);
@@ -63,7 +64,7 @@ public final class OpenDatabase implements BranchEndpoint {
         this.abandoned = new AbandonedSessions(name, connections);
         XaPool<PooledXa> pool = new XaPool<>(
                 connector,
-                session -> registration.server().open(session),
+                session -> lazyBegin ? server().openForLazyBegin(session) : server().open(session),
                 database.maxConnections(),
                 database.patience());
         this.open = new OpenBranches(name, registration, pool, abandoned);
@@ -88,7 +89,7 @@ public final class OpenDatabase implements BranchEndpoint {
      * @throws BackendUnreachableException if the database does not answer
      */
     public static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
-        OpenDatabase opened = new OpenDatabase(database, user, schema, PartContext.alone());
+        OpenDatabase opened = new OpenDatabase(database, user, schema, false, PartContext.alone());
         try {
             opened.register();
             return opened;
@@ -102,11 +103,12 @@ public final class OpenDatabase implements BranchEndpoint {
      * Opens a database, even if it does not answer yet. Transactions that use it fail until a later call of
      * {@link #register} succeeds.
      *
+     * @param lazyBegin see {@link XaServer#openForLazyBegin}
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      */
     public static OpenDatabase openWhenAvailable(
-            XaDatabase database, String user, Optional<String> schema, PartContext context) {
-        OpenDatabase opened = new OpenDatabase(database, user, schema, context);
+            XaDatabase database, String user, Optional<String> schema, boolean lazyBegin, PartContext context) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema, lazyBegin, context);
         try {
             opened.register();
         } catch (BackendUnreachableException e) {

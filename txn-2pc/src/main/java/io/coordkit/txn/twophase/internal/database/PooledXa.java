@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param ownRole the statement that restores the role with which the connection was opened, see {@link
  *     XaServer#restoreRole}; empty if the server needs none
  * @param checkedPrepare null if the check of a branch needs a round trip of its own
+ * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
+ *     XaServer#openForLazyBegin}
  */
 record PooledXa(
         XaServer server,
@@ -29,7 +31,8 @@ record PooledXa(
         long number,
         String token,
         String ownRole,
-        @Nullable CheckedPrepare checkedPrepare)
+        @Nullable CheckedPrepare checkedPrepare,
+        boolean beginsLazily)
         implements XaPool.Member {
     /** Does {@link XaServer#requireCommittable}, {@link XaServer#restoreRole} and the prepare in one round trip. */
     @FunctionalInterface

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * database can commit it or roll it back, also after a crash of the server.
  *
  * <p>Settings are changed only for one transaction. With some connection pools for PostgreSQL, such as PgBouncer, a
- * session may serve another application afterwards.
+ * session may serve another application afterwards. The exception is {@link #openForLazyBegin} on a direct connection.
  */
 final class PostgresXa implements XaServer {
     private static final Logger log = LoggerFactory.getLogger(PostgresXa.class);
@@ -110,7 +111,7 @@ final class PostgresXa implements XaServer {
         return new PostgresXaGuard(database, table, hasQualifier);
     }
 
-    /** True, because {@link #start} sends the branch's limits. */
+    /** True, because {@link #start} sends the branch's limits. With a lazy begin, the application accepts the risk. */
     @Override
     public boolean startShowsLoss() {
         return true;
@@ -118,13 +119,34 @@ final class PostgresXa implements XaServer {
 
     @Override
     public PooledXa open(XaSession session) throws SQLException {
-        String ownRole = session.one(row -> row.getString(1), OWN_ROLE);
+        return open(session, false);
+    }
+
+    @Override
+    public PooledXa openForLazyBegin(XaSession session) throws SQLException {
+        return open(session, isDirect(session));
+    }
+
+    /** Whether the login has named the process that runs the statements. A pooler invents that number. */
+    private static boolean isDirect(Statements sql) throws SQLException {
+        Optional<Object> atLogin = DriverTypes.ask(sql.connection(), "org.postgresql.PGConnection", "getBackendPID");
+        return atLogin.equals(sql.first(row -> row.getInt(1), "SELECT pg_backend_pid()"));
+    }
+
+    private PooledXa open(XaSession session, boolean beginsLazily) throws SQLException {
+        String sessionLimits = limits.replace("SET LOCAL", "SET");
+        if (beginsLazily) {
+            session.execute(sessionLimits);
+        }
+        // A function may reset the limits unseen, so each branch that can commit sets them again for the next one.
+        String limitsAgain = beginsLazily ? "; " + sessionLimits : "";
+        String ownRole = session.one(row -> row.getString(1), OWN_ROLE) + limitsAgain;
         Connection forBody = PostgresXaSession.around(session.connection());
         PostgresXaResource xa = new PostgresXaResource(session);
         PooledXa.CheckedPrepare checkedPrepare = ownRoleWithoutPlan(session)
-                .map(restore -> xa.preparingAfter(CHECK_CONSTRAINTS.set() + "; " + restore))
+                .map(restore -> xa.preparingAfter(CHECK_CONSTRAINTS.set() + "; " + restore + limitsAgain))
                 .orElse(null);
-        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare);
+        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily);
     }
 
     private static Optional<String> ownRoleWithoutPlan(Statements sql) throws SQLException {
@@ -152,8 +174,11 @@ final class PostgresXa implements XaServer {
     @Override
     public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
         connection.xa().start(xid, XAResource.TMNOFLAGS);
-        // The driver's setReadOnly would outlast the branch.
-        connection.session().update(readOnly ? limits + "; SET TRANSACTION READ ONLY" : limits);
+        if (readOnly) { // the driver's setReadOnly would outlast the branch
+            connection.session().update(limits + "; SET TRANSACTION READ ONLY");
+        } else if (!connection.beginsLazily()) {
+            connection.session().update(limits);
+        }
     }
 
     @Override

@@ -44,6 +44,14 @@ public interface XaServer {
     /** Makes a new connection ready for branches. The caller closes it if this fails. */
     PooledXa open(XaSession session) throws SQLException;
 
+    /**
+     * As {@link #open}, but {@link #start} sends nothing on this connection, if the server allows that. If the connection
+     * is lost, the first statement of the branch then fails.
+     */
+    default PooledXa openForLazyBegin(XaSession session) throws SQLException {
+        return open(session);
+    }
+
     /** Whether the server may continue a statement, and keep its locks, after the connection was closed. */
     boolean runsOnAfterClose();
 
