@@ -146,7 +146,6 @@ final class TwoPhaseRun implements TwoPhaseCall {
             }
             coordinator.requireReady(); // the log may have become unavailable while the body ran
             List<TxnBranch> branches = tx.end();
-            end.cancel();
             handedOver = true;
             return runner.run(gid, start, branches, value);
         } catch (IllegalStateException | IllegalArgumentException e) {
@@ -157,7 +156,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
             if (!handedOver) {
                 tx.rollback();
             }
-            end.cancel();
+            if (!tx.awaitsXaEnd()) {
+                end.cancel();
+            }
         }
     }
 

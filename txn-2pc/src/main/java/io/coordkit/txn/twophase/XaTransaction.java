@@ -53,6 +53,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     private boolean rolledBack;
     private volatile boolean expired;
     private volatile boolean returned;
+    private volatile boolean isVoting;
 
     /** @param serial counts the branches of the coordinator */
     XaTransaction(
@@ -213,13 +214,13 @@ public final class XaTransaction implements TwoPhaseTransaction {
     }
 
     /**
-     * Makes all branches refuse further writes of the transaction's body (XA end). If this fails for a branch, the
-     * branch will not vote to commit, and the transaction is aborted.
+     * Makes all branches refuse further writes of the transaction's body. If this fails for a branch, the branch will not
+     * vote to commit, and the transaction is aborted. The XA end is left to the prepares, which run at the same time.
      */
     List<TxnBranch> end() {
         begun.values().forEach(branch -> {
             try {
-                branch.endBeforePrepare(timeLeft);
+                branch.finishBeforePrepare(timeLeft);
             } catch (XAException e) {
                 log.info(
                         "{} cannot be committed, so its transaction will be aborted: {}",
@@ -228,7 +229,19 @@ public final class XaTransaction implements TwoPhaseTransaction {
                         e);
             }
         });
+        isVoting = true;
         return branches.end();
+    }
+
+    /**
+     * Whether a branch has been left to the prepares, and its XA end has not been answered yet. {@link #expire} must still
+     * run then, or a silent server would keep the branch's locks beyond the timeout.
+     */
+    boolean awaitsXaEnd() {
+        return isVoting
+                && begun.entrySet().stream()
+                        .anyMatch(each -> each.getValue().isActive()
+                                && database(each.getKey()).holds(each.getValue().xid()));
     }
 
     /**
@@ -275,11 +288,12 @@ public final class XaTransaction implements TwoPhaseTransaction {
 
     /**
      * Rolls back the transaction by closing all its connections, because its timeout has passed. The transaction's
-     * body, or work that it has left running, has taken too long. Idempotent. Thread-safe.
+     * body, or work that it has left running, has taken too long. A branch whose XA end has succeeded is
+     * left to the coordinator. Idempotent. Thread-safe.
      */
     void expire() {
         synchronized (begun) {
-            if (expired) {
+            if (expired || (isVoting && !awaitsXaEnd())) {
                 return;
             }
             expired = true;

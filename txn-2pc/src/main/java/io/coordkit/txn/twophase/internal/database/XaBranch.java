@@ -205,12 +205,12 @@ public final class XaBranch {
     }
 
     /**
-     * As {@link #end}, but leaves the server's check to {@link #prepare} if that saves a round trip. After a failed
+     * As {@link #finishBody}, but leaves the server's check to {@link #prepare} if that saves a round trip. After a failed
      * statement, the check runs here, so that its error names that failure.
      *
      * @param timeLeft the rest of the transaction's timeout
      */
-    public void endBeforePrepare(Supplier<Duration> timeLeft) throws XAException {
+    public void finishBeforePrepare(Supplier<Duration> timeLeft) throws XAException {
         lent.takeBack();
         acquire();
         try {
@@ -220,7 +220,7 @@ public final class XaBranch {
                 checkedPrepare = () -> together.run(xid, timeLeft.get());
                 bodyFinished = true;
             }
-            end();
+            finishBody();
         } finally {
             lock.unlock();
         }
@@ -358,6 +358,11 @@ public final class XaBranch {
         revoke();
         threads.execute(connection.session()::abort);
         return true;
+    }
+
+    /** Whether {@link #abort} would close the connection. */
+    public boolean isActive() {
+        return state.get() == State.ACTIVE;
     }
 
     public boolean isPrepared() {
