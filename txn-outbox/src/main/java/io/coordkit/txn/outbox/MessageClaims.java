@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.outbox.internal.StoppedMessages;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,10 @@ final class MessageClaims {
     /** Larger bodies are read one by one, which limits the memory for claimed messages. */
     private static final int SMALL_BODY = 4096;
 
+    /** What a page has taken is among this many messages from its beginning, even after some late commits. */
+    private static final int NEAR_PAGE = 4096;
+
+    private static final String NEW = "claim IS NULL AND failures = 0 AND due_ms = 0";
     private static final String FAILED = "claim = NULL, failures = failures + 1, last_error = ?, due_ms = ";
     private static final SqlRetryPolicy REPEATS = SqlRetryPolicy.afterContention(Duration.ofSeconds(2));
 
@@ -64,12 +70,82 @@ final class MessageClaims {
     }
 
     private List<StoredMessage> page(String destination, MessageKey from, int limit, String headers) {
-        String query = "SELECT seq, id, message_key, failures, due_ms, traceparent, created_ms, " + sql.now
-                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN " + sql.body + " END,"
-                + " claim, " + ifDue("last_error") + ", " + headers + " FROM "
-                + sql.byKey()
-                + " WHERE destination = ? AND message_key >= ? ORDER BY destination, message_key, seq LIMIT " + limit;
+        String query = pageQuery(limit, headers);
         return call(session -> session.list(MessageClaims::stored, query, destination, from.bytes()));
+    }
+
+    private String pageQuery(int limit, String headers) {
+        return "SELECT seq, id, message_key, failures, due_ms, traceparent, created_ms, " + sql.now
+                + ", CASE WHEN body_size <= " + SMALL_BODY + " AND due_ms <= " + sql.now + " THEN " + sql.body + " END,"
+                + " claim, " + ifDue("last_error") + ", " + headers + fromKey(limit);
+    }
+
+    private String fromKey(int limit) {
+        return " FROM " + sql.byKey()
+                + " WHERE destination = ? AND message_key >= ? ORDER BY destination, message_key, seq LIMIT " + limit;
+    }
+
+    /** False while the table may lack the column for headers, because {@link #page} must look for it. */
+    boolean canTake() {
+        return sql.canTake() && sql.headers.isKnown();
+    }
+
+    /**
+     * A message of a page that {@link #take} has read.
+     *
+     * @param isOffered whether the statement could take it. It has not if it had no room, or if another sender was faster
+     */
+    record Read(StoredMessage message, boolean isOffered, boolean isTaken) {}
+
+    /**
+     * As {@link #page}, but also claims the first new messages without keys. No message is offered in two cases:
+     *
+     * <ul>
+     *   <li>The page has other first attempts that are due: messages with keys, or abandoned claims. They must get their
+     *       share of the room.
+     *   <li>The isolation level is SERIALIZABLE. Senders that write to each other's pages would then all fail.
+     * </ul>
+     *
+     * @param claim a number without deaths. If this method throws, pass it to {@link #releaseTaken}
+     * @param room the most messages to claim
+     * @param newest messages that were created later are not offered, unless the database's clock was set back
+     */
+    List<Read> take(long claim, String destination, MessageKey from, int limit, int room, long newest) {
+        String statement = "WITH page AS (" + pageQuery(limit, ifDue(HeaderColumn.NAME)) + "),"
+                + " due AS (SELECT seq, created_ms, message_key >= ? AND " + NEW + " AS is_new FROM page"
+                + " WHERE failures = 0 AND due_ms <= " + sql.now + "),"
+                + " offered AS (SELECT seq FROM due WHERE (created_ms <= ? OR created_ms > " + sql.now + ")"
+                + " AND (SELECT bool_and(is_new) FROM due)"
+                + " AND current_setting('transaction_isolation') <> 'serializable'),"
+                + " taken AS (UPDATE " + sql.byNumber() + " SET claim = ?, due_ms = " + sql.now + " + ?"
+                + " WHERE seq = ANY (ARRAY(SELECT free.seq FROM offered, LATERAL (SELECT seq FROM " + sql.byNumber()
+                + " WHERE seq = offered.seq AND " + NEW + " FOR UPDATE SKIP LOCKED) AS free LIMIT ?)) RETURNING seq)"
+                + " SELECT *, seq IN (TABLE offered), seq IN (TABLE taken) FROM page";
+        List<Object> arguments =
+                List.of(destination, from.bytes(), MessageKey.FIRST_KEYLESS.bytes(), newest, claim, leaseMillis, room);
+        AtomicBoolean wasSent = new AtomicBoolean();
+        return call(session -> {
+            if (wasSent.getAndSet(true)) { // the first answer may be lost
+                releaseTaken(session, claim, destination, from);
+            }
+            return session.list(
+                    row -> new Read(stored(row), row.getBoolean(13), row.getBoolean(14)), statement, arguments);
+        });
+    }
+
+    /** Gives back what {@link #take} has claimed, if the numbers of these messages are unknown. */
+    void releaseTaken(long claim, String destination, MessageKey from) {
+        call(session -> releaseTaken(session, claim, destination, from));
+    }
+
+    private int releaseTaken(Statements session, long claim, String destination, MessageKey from) throws SQLException {
+        String update = "UPDATE " + sql.byNumber() + " SET claim = NULL, due_ms = 0"
+                + " WHERE seq = ANY (ARRAY(SELECT seq" + fromKey(NEAR_PAGE) + ")) AND claim = ?";
+        return session.update(
+                update,
+                destination,
+                MessageKey.max(from, MessageKey.FIRST_KEYLESS).bytes(),
+                claim);
     }
 
     private String ifDue(String column) {

@@ -23,6 +23,9 @@ final class MessageKey implements Comparable<MessageKey> {
     /** UTF-8 never contains this byte. */
     private static final byte NONE = (byte) 0xff;
 
+    /** Sorts before the keys of messages that were sent without one, and after all others. */
+    static final MessageKey FIRST_KEYLESS = new MessageKey(new byte[] {NONE});
+
     /** Sorts after all keys. */
     static final MessageKey LAST = new MessageKey(new byte[] {NONE, NONE});
 

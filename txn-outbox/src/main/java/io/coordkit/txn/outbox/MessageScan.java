@@ -32,8 +32,8 @@ final class MessageScan {
     private static final long LONGEST_REST = Duration.ofSeconds(1).toNanos();
     private static final int REST_FACTOR = 4;
 
-    private final String destination;
     private final AttemptKind kind;
+    private final ScanPages pages;
     private final MessageClaims claims;
     private final CrashSuspects turn;
     private final OpenBatches open;
@@ -77,8 +77,8 @@ final class MessageScan {
             OpenBatches open,
             Consumer<MessageKey> later,
             Consumer<StoredMessage> others) {
-        this.destination = destination;
         this.kind = kind;
+        this.pages = new ScanPages(destination, kind, parts.claims(), open);
         this.claims = parts.claims();
         this.turn = parts.suspects();
         this.others = others;
@@ -136,8 +136,14 @@ final class MessageScan {
         return Math.max(0, Math.max(restUntil - now, open.isDown() ? lastClaim + WHILE_DOWN - now : 0));
     }
 
+    /** Releases messages that a failed {@link #next} has left claimed. */
+    void giveBack() {
+        pages.giveBack();
+    }
+
     /** Reads the next page, and returns what it could claim. After a failure, the same page is read again. */
     List<MessageBatch> next() {
+        giveBack();
         long began = System.nanoTime();
         if (from == null && requested != null) {
             beginAt(requested.first());
@@ -150,7 +156,8 @@ final class MessageScan {
         }
         // Few sizes keep the number of prepared statements small.
         int limit = Integer.highestOneBit(Math.max(SMALLEST_PAGE, Math.min(size, 2 * room + 4 * passed)));
-        List<StoredMessage> page = claims.page(destination, from, limit);
+        ScanPages.Page read = pages.read(from, limit, room, newest);
+        List<StoredMessage> page = read.messages();
         boolean isFull = page.size() == limit;
         Map<MessageKey, List<StoredMessage>> byKey = page.stream()
                 .collect(Collectors.groupingBy(StoredMessage::key, LinkedHashMap::new, Collectors.toList()));
@@ -162,22 +169,31 @@ final class MessageScan {
             if (taken == room) {
                 break;
             }
-            List<StoredMessage> oldest = due(ofKey, Math.min(room - taken, open.perKey()));
+            StoredMessage first = ofKey.get(0);
+            newest = Math.min(newest, first.readMillis() + NEWEST_MILLIS);
+            List<StoredMessage> oldest = read.offered().contains(first.number())
+                    ? List.of()
+                    : due(ofKey, Math.min(room - taken, open.perKey()));
             if (!oldest.isEmpty()) {
                 due.add(oldest);
                 taken += oldest.size();
+            } else if (read.batches().containsKey(first.key())) {
+                lastClaim = began;
+                taken++;
             }
-            last = ofKey.get(0).key();
+            last = first.key();
             visited++;
         }
-        List<MessageBatch> batches = due.isEmpty() ? List.of() : claimAll(due);
+        List<MessageBatch> batches = new ArrayList<>(read.batches().values());
+        batches.addAll(due.isEmpty() ? List.of() : claimAll(due));
+        pages.used();
         for (MessageBatch batch : batches) {
             MessageKey key = batch.key();
             boolean isCut =
                     batch.messages.size() < byKey.getOrDefault(key, page).size();
             batch.hasFollowers = !key.isKeyless() && (isCut || (isFull && key.equals(last)));
         }
-        passed = chosen == null ? visited - due.size() : 0;
+        passed = chosen == null ? visited - due.size() - read.batches().size() : 0;
         if (isFull) {
             // Blocked keys with long backlogs are passed with small pages, and those with short ones with large pages.
             size = Math.min(LARGEST_PAGE, Math.max(limit / 2, 2 * taken + 4 * passed));
@@ -204,7 +220,6 @@ final class MessageScan {
 
     private List<StoredMessage> due(List<StoredMessage> ofKey, int most) {
         StoredMessage oldest = ofKey.get(0);
-        newest = Math.min(newest, oldest.readMillis() + NEWEST_MILLIS);
         if (open.defers(oldest.key())) {
             return List.of();
         }

@@ -306,6 +306,7 @@ final class MessageSender {
     private void finish() {
         open.forEach(batch -> batch.abort(null));
         open.settle(batch -> {});
+        scans.forEach(MessageScan::giveBack);
     }
 
     private void await(long nanos) {

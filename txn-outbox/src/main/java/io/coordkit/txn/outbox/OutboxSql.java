@@ -103,6 +103,11 @@ abstract class OutboxSql {
         return StatementSetting.NONE;
     }
 
+    /** Whether one statement can claim messages and return them, as {@link MessageClaims#take} does. */
+    boolean canTake() {
+        return false;
+    }
+
     /** The table, for a query in the order of destination, key and number. */
     String byKey() {
         return messages.qualified();
@@ -161,6 +166,11 @@ abstract class OutboxSql {
         @Override
         StatementSetting forDeliveries() {
             return DELIVERIES;
+        }
+
+        @Override
+        boolean canTake() {
+            return true;
         }
 
         @Override
