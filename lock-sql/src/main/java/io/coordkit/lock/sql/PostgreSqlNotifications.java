@@ -31,7 +31,12 @@ final class PostgreSqlNotifications implements ReleaseNotifications {
 
     /** @param tickets separated by spaces; the first one is notified */
     static boolean send(Statements sql, String tickets) throws SQLException {
-        return sql.one(row -> true, "SELECT pg_notify('" + CHANNEL + "', ?)", tickets);
+        return sql.one(row -> true, "SELECT " + sending("?"), tickets);
+    }
+
+    /** Returns an SQL expression that sends the value of another one when its transaction commits. */
+    static String sending(String tickets) {
+        return "pg_notify('" + CHANNEL + "', " + tickets + ")";
     }
 
     /** The probe comes from another connection. A pooler delivers a connection's own notification with its answer. */

@@ -1,9 +1,11 @@
 package io.coordkit.lock.sql;
 
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.lock.spi.Answer;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +18,11 @@ import java.util.Optional;
  * <p>Waiters queue in the row, by their {@link SqlRequest#ticket() tickets}. A release removes the first of them from
  * the queue, sends it a notification, and reserves the lock for it for a short time. Otherwise a client that requests
  * the lock again at once would always be faster. If there are no waiters, nothing is sent, because each notification
- * reaches all clients that listen. It is sent after the release is committed. Otherwise releases would wait for each
- * other. It also names the next waiters in the queue. They look at the lock when the reservation ends, because the
- * notified waiter may have died.
+ * reaches all clients that listen. It also names the next waiters in the queue. They look at the lock when the
+ * reservation ends, because the notified waiter may have died.
+ *
+ * <p>A commit with a notification holds a lock of the whole server. So only a release that does not wait for the disk
+ * sends its notification itself. After other statements it is sent separately, or they would wait for each other.
  */
 final class PostgreSqlRows extends LockRows {
     /** How long a released lock is reserved for the notified waiter, in milliseconds. */
@@ -55,7 +59,8 @@ final class PostgreSqlRows extends LockRows {
     private static final String FREE = "UPDATE {table} SET holder = '', expires_at = 0, notified = waiters[1],"
             + " waiters = array_remove(waiters, waiters[1]),"
             + " reserved_until = CASE WHEN waiters = '{}' THEN 0 ELSE {now} + " + RESERVED + " END";
-    private static final String NEXT = " RETURNING concat_ws(' ', notified, waiters[1], waiters[2], waiters[3])";
+    private static final String TICKETS = "concat_ws(' ', notified, waiters[1], waiters[2], waiters[3])";
+    private static final String NEXT = " RETURNING " + TICKETS;
     /** Also passes on a notification, if the notified waiter leaves without having taken the lock. */
     private static final String RELEASE =
             FREE + " WHERE name = ? AND (" + HolderColumn.IS_ANY + " OR (holder = '' AND notified = ?))" + NEXT;
@@ -66,6 +71,9 @@ final class PostgreSqlRows extends LockRows {
      */
     private static final String RELEASE_QUICKLY = RELEASE + ", set_config('synchronous_commit', 'off', true)";
 
+    private static final String RELEASE_AND_NOTIFY = RELEASE_QUICKLY + ", CASE WHEN notified IS NOT NULL THEN "
+            + PostgreSqlNotifications.sending(TICKETS) + " END";
+
     private static final String TAKE_AWAY = FREE + SqlAdmin.HAS_GRANT + NEXT;
     private static final String ADD_FREE = "INSERT INTO {table} (name, holder, last_grant, expires_at)"
             + " VALUES (?, '', {now} * 1000, 0) ON CONFLICT DO NOTHING";
@@ -74,6 +82,9 @@ final class PostgreSqlRows extends LockRows {
     private static final String RENEW = "WITH unlocked AS MATERIALIZED (SELECT name FROM {table}" + HELD
             + " FOR NO KEY UPDATE SKIP LOCKED) UPDATE {table} l SET expires_at = {now} + ? FROM unlocked"
             + " WHERE l.name = unlocked.name RETURNING l.holder, l.last_grant";
+
+    /** False from a failure of {@link #RELEASE_AND_NOTIFY} until a separate notification has succeeded. */
+    private volatile boolean canNotify = true;
 
     /** A released lock is reserved for the notified waiter. Others that asked then would only cost statements. */
     PostgreSqlRows(Statements sql, QualifiedTable table) {
@@ -120,14 +131,33 @@ final class PostgreSqlRows extends LockRows {
         if (request.mayWait()) {
             sql.update(text(DEQUEUE), request.ticket(), request.nameBytes(), request.ticket());
         }
-        runAndNotify(
-                sql,
-                request.mayHaveLease() ? RELEASE : RELEASE_QUICKLY,
-                List.of(
-                        request.nameBytes(),
-                        HolderColumn.pattern(request.id()),
-                        HolderColumn.revoked(request.id()),
-                        request.ticket()));
+        List<Object> own = List.of(
+                request.nameBytes(),
+                HolderColumn.pattern(request.id()),
+                HolderColumn.revoked(request.id()),
+                request.ticket());
+        if (request.mayHaveLease()) {
+            runAndNotify(sql, RELEASE, own);
+        } else if (!canNotify || !releaseAndNotify(sql, own)) {
+            runAndNotify(sql, RELEASE_QUICKLY, own);
+        }
+    }
+
+    /**
+     * Returns false if the server has refused the statement. A notification that fails undoes the release, for example
+     * if the account lacks the right, or if the server's queue of notifications is full.
+     */
+    private boolean releaseAndNotify(Statements sql, List<Object> arguments) throws SQLException {
+        try {
+            var unused = sql.first(row -> true, text(RELEASE_AND_NOTIFY), arguments);
+            return true;
+        } catch (SQLException e) {
+            if (e instanceof SQLTimeoutException || SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
+                throw e;
+            }
+            canNotify = false;
+            return false;
+        }
     }
 
     @Override
@@ -148,6 +178,7 @@ final class PostgreSqlRows extends LockRows {
         Optional<String> tickets = sql.first(row -> row.getString(1), text(statement), arguments);
         if (tickets.isPresent() && !tickets.get().isEmpty()) {
             PostgreSqlNotifications.send(sql, tickets.get());
+            canNotify = true;
         }
         return tickets.isPresent();
     }

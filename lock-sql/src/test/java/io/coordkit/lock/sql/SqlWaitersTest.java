@@ -46,8 +46,8 @@ class SqlWaitersTest {
     private static final Duration MEASURED = Duration.ofSeconds(5);
     /** How often the lock is released on PostgreSQL during the measurement. */
     private static final int RELEASES = 5;
-    /** The release, its notification, the next request, and those of three waiters that look at the lock. */
-    private static final int QUERIES_PER_RELEASE = 6;
+    /** The release, the next request, and those of three waiters that look at the lock. */
+    private static final int QUERIES_PER_RELEASE = 5;
 
     @Test
     void manyWaitingClients_costFewQueries(PostgreSqlServer postgreSql, MariaDbServer mariaDb) throws Exception {
