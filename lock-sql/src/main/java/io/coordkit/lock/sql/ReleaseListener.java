@@ -51,7 +51,7 @@ final class ReleaseListener {
                 "coordkit-lock-sql-listener",
                 "Listening for released locks has failed",
                 Duration.ZERO,
-                this::run);
+                () -> waiters.unlessClosed(this::run));
     }
 
     void start() {

@@ -15,8 +15,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +62,7 @@ final class SqlWakeups implements AutoCloseable {
     private static final Duration SHORTEST_STEP = Duration.ofMillis(5);
     private static final Duration LONGEST_STEP = Duration.ofMillis(50);
     private static final Duration LINGER = Duration.ofSeconds(10);
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(SqlWakeups.class);
 
     private final SqlDatabase database;
@@ -67,6 +71,7 @@ final class SqlWakeups implements AutoCloseable {
     private final BackgroundLoop loop;
     private final Map<Long, SqlRequest> waiting = new ConcurrentHashMap<>();
     private final AtomicBoolean isPollDue = new AtomicBoolean();
+    private final ReadWriteLock running = new ReentrantReadWriteLock();
     private volatile long neededAt = System.nanoTime() - LINGER.toNanos();
     private volatile boolean closed;
 
@@ -131,7 +136,7 @@ final class SqlWakeups implements AutoCloseable {
         long now = System.nanoTime();
         neededAt = now;
         if (isPollDue.getAndSet(false) || now - pollAt >= 0 || hasExpiredLock(now)) {
-            poll(isNotified);
+            unlessClosed(() -> poll(isNotified));
             polledAt = now;
             randomPart = 1 + ThreadLocalRandom.current().nextDouble() / 2;
         }
@@ -227,9 +232,31 @@ final class SqlWakeups implements AutoCloseable {
         first.values().forEach(SqlRequest::wake);
     }
 
-    /** The threads end soon after, and the listener returns its connection. */
+    /** Runs background work that uses a connection, so that {@link #close} can wait for it. */
+    void unlessClosed(Runnable work) {
+        running.readLock().lock();
+        try {
+            if (!closed) {
+                work.run();
+            }
+        } finally {
+            running.readLock().unlock();
+        }
+    }
+
+    /**
+     * Waits a moment until the listener and the poll have returned their connections. The application may close its pool
+     * next, and the pool would warn of a statement that fails then. The threads end soon after.
+     */
     @Override
     public void close() {
         closed = true;
+        try {
+            if (running.writeLock().tryLock(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+                running.writeLock().unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

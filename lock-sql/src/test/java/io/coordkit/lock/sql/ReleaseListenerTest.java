@@ -210,6 +210,23 @@ class ReleaseListenerTest {
         }
     }
 
+    /** A pool that is closed next would abort the listener's connection, and warn of its failed statement. */
+    @Test
+    void close_waitsUntilTheListenerHasReturnedItsConnection(PostgreSqlServer server) throws Exception {
+        TestDatabase database = new TestDatabase(server.createDatabase("closed_listener"));
+        AtomicInteger listens = new AtomicInteger();
+        try (HikariDataSource pool = pool(database.url(), 5);
+                LockBackend holding = database.open()) {
+            granted(holding, "a");
+            try (LockBackend backend = using(counting("LISTEN", listens).over(pool))) {
+                Candidacy waiter = waiting(backend, "a", () -> {});
+                Patiently.await("the client listens after its probe", MAX_WAIT, () -> listens.get() >= 3);
+                answer(waiter.abandon());
+            }
+            assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+        }
+    }
+
     private static HikariDataSource reportingLeaks(String url, int size, Duration after) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url);
