@@ -129,6 +129,14 @@ class EtcdQueueEntry {
         return enter(lease);
     }
 
+    /** Reads whether the key of an entry ahead still exists. May be called at any time. */
+    final CompletableFuture<Boolean> stillExists(Predecessor ahead) {
+        return session.calls()
+                .call("lock query", () -> etcd.read(List.of(ahead.key())))
+                .thenApply(reply ->
+                        reply.get(0).getKvs().stream().anyMatch(key -> key.getCreateRevision() == ahead.revision()));
+    }
+
     // ---- the queue of a mutex ---------------------------------------------------------------------------------------
 
     ByteSequence ownKey(long lease) {

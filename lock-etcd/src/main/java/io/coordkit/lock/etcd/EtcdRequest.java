@@ -80,10 +80,11 @@ final class EtcdRequest implements Candidacy {
             current = newEntry.apply(backend.sessionFor(this));
             entry.set(current);
         }
-        EtcdSession session = current.session();
-        CompletableFuture<Position> position = current.request();
+        EtcdQueueEntry own = current;
+        EtcdSession session = own.session();
+        CompletableFuture<Position> position = own.request();
         CompletableFuture<Void> alive = session.refresh().exceptionally(failure -> null);
-        return position.thenCombine(alive, (found, checked) -> answer(session, found, calledAt))
+        return position.thenCombine(alive, (found, checked) -> answer(own, found, calledAt))
                 .exceptionallyCompose(failure -> {
                     if (EtcdFailures.isLeaseGone(failure)) {
                         session.markGone();
@@ -113,7 +114,8 @@ final class EtcdRequest implements Candidacy {
         });
     }
 
-    private Answer answer(EtcdSession session, Position position, long calledAt) {
+    private Answer answer(EtcdQueueEntry own, Position position, long calledAt) {
+        EtcdSession session = own.session();
         if (session.isGone()) {
             throw new EtcdFailures.LeaseGone(null);
         }
@@ -121,7 +123,7 @@ final class EtcdRequest implements Candidacy {
             Predecessor ahead = position.predecessor().get();
             // A key with a lease of its own can be from a session that this client has forgotten.
             behindOthers = ahead.lease() == EtcdLayout.leaseOf(ahead.key()) && !backend.owns(ahead.lease());
-            watch.follow(ahead.key(), position.readAt() + 1);
+            watch.follow(ahead.key(), position.readAt(), () -> own.stillExists(ahead));
             return new Answer.Pending(ttl.dividedBy(3)); // the next request also keeps the lease alive
         }
         Duration validFor = session.validFor(calledAt);

@@ -6,14 +6,20 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Watches one key at a time for a lock request that waits, and wakes the request when the key is deleted. If the
- * connection breaks, the client library resumes the watch and misses no event. If the watch ends for good, the request
- * is woken a moment later and can start a new watch. Thread-safe.
+ * connection breaks, the client library resumes the watch. If the watch ends for good, the request is woken a moment
+ * later and can start a new watch. Thread-safe.
+ *
+ * <p>A watch begins at the present, because etcd serves one that begins at an older revision only every 100 ms. So it
+ * does not report a deletion since the request has read the key. When etcd announces that the watch exists, it names
+ * its revision. If that differs from the revision of the read, the key is read again. A resumed watch is announced too.
  */
 final class EtcdWatch {
     private static final Duration PAUSE_AFTER_END = Duration.ofMillis(500);
@@ -35,18 +41,18 @@ final class EtcdWatch {
     /**
      * Watches the given key instead of the previous one. The request is woken when the key is deleted.
      *
-     * @param fromRevision the revision of etcd from which deletions are reported
+     * @param readAt a revision of etcd at which the key existed
+     * @param stillExists reads whether the key has not been deleted since. It must not trust a member that lags behind
      */
-    void follow(ByteSequence key, long fromRevision) {
+    void follow(ByteSequence key, long readAt, Supplier<CompletableFuture<Boolean>> stillExists) {
         Subscription now = current.get();
         if (now != null && now.isOn(key)) {
             return;
         }
         stop();
-        Subscription next = new Subscription(key);
+        Subscription next = new Subscription(key, readAt, stillExists);
         current.set(next);
         WatchOption deletions = WatchOption.builder()
-                .withRevision(fromRevision)
                 .withNoPut(true)
                 .withRequireLeader(true)
                 .withCreateNotify(true)
@@ -63,13 +69,17 @@ final class EtcdWatch {
 
     private final class Subscription implements Watch.Listener {
         private final ByteSequence key;
+        private final long readAt;
+        private final Supplier<CompletableFuture<Boolean>> stillExists;
         private final AtomicReference<Watch.@Nullable Watcher> watcher = new AtomicReference<>();
         private final AtomicInteger breaks = new AtomicInteger();
         private volatile int resumedBreaks;
         private volatile boolean over;
 
-        Subscription(ByteSequence key) {
+        Subscription(ByteSequence key, long readAt, Supplier<CompletableFuture<Boolean>> stillExists) {
             this.key = key;
+            this.readAt = readAt;
+            this.stillExists = stillExists;
         }
 
         boolean isOn(ByteSequence wanted) {
@@ -94,9 +104,21 @@ final class EtcdWatch {
         @Override
         public void onNext(WatchResponse response) {
             resumedBreaks = breaks.get();
-            if (response.getEvents().stream().anyMatch(event -> event.getEventType() == WatchEvent.EventType.DELETE)) {
+            if (response.getEvents().stream().anyMatch(this::isNewDeletion)) {
                 wake.run();
+            } else if (response.isCreatedNotify() && response.getHeader().getRevision() != readAt) {
+                var unused = stillExists.get().exceptionally(unknown -> false).thenAccept(exists -> {
+                    if (!exists && !over) {
+                        wake.run();
+                    }
+                });
             }
+        }
+
+        /** A member that lags behind also reports the deletion of an earlier key with the same name. */
+        private boolean isNewDeletion(WatchEvent event) {
+            return event.getEventType() == WatchEvent.EventType.DELETE
+                    && event.getKeyValue().getModRevision() > readAt;
         }
 
         @Override

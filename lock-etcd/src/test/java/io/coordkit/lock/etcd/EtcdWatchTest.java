@@ -6,6 +6,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,9 +49,9 @@ class EtcdWatchTest {
         Refusing etcd = new Refusing();
         CountDownLatch woken = new CountDownLatch(1);
         EtcdWatch watch = new EtcdWatch(etcd, woken::countDown);
-        watch.follow(KEY, 1);
+        watch.follow(KEY, 1, CompletableFuture::new);
         assertThat(woken.await(1, TimeUnit.MINUTES)).as("the waiter is woken").isTrue();
-        watch.follow(KEY, 1);
+        watch.follow(KEY, 1, CompletableFuture::new);
         assertThat(etcd.begun).hasValue(2);
         watch.stop();
     }
