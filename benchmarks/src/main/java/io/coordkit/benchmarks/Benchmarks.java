@@ -46,6 +46,10 @@ public final class Benchmarks {
         String chosen = args.length > 0 ? args[0] : ALL;
         LogManager.getLogManager().reset(); // some peers would print log lines
         List<Runnable> tables = new ArrayList<>();
+        ReadmeTable readme = ReadmeTable.measure(row -> isNamed(chosen, row));
+        if (!readme.isEmpty()) {
+            show(tables, readme::print);
+        }
         if (isChosen(chosen, TransferTable.class)) {
             show(tables, TransferTable.measure()::print);
         }

@@ -9,6 +9,7 @@ import io.etcd.jetcd.Lock;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,20 +29,30 @@ final class EtcdTable implements AutoCloseable {
 
     private final EtcdServer server = EtcdServer.start();
     private final List<Runnable> open = new ArrayList<>();
+    private final String address;
 
-    private EtcdTable() {}
+    private EtcdTable(Network network) {
+        address = network.address(server);
+    }
 
     /** Runs all comparisons, which takes about a minute. */
     static RateTable measure() throws Exception {
-        try (EtcdTable etcd = new EtcdTable()) {
+        try (EtcdTable etcd = new EtcdTable(Network.direct())) {
             return etcd.pairs().measure();
         }
     }
 
     /** Runs the comparisons with ten times as many threads and clients. */
     static RateTable measureGrowth() throws Exception {
-        try (EtcdTable etcd = new EtcdTable()) {
+        try (EtcdTable etcd = new EtcdTable(Network.direct())) {
             return etcd.pairs().measureGrowth();
+        }
+    }
+
+    /** Eighty clients that work inside one lock. */
+    static Comparison busyLock(Network network, Duration warmUp) throws Exception {
+        try (EtcdTable etcd = new EtcdTable(network)) {
+            return BusyLock.compare(80, etcd::coordkit, etcd::jetcdLock, warmUp);
         }
     }
 
@@ -50,13 +61,13 @@ final class EtcdTable implements AutoCloseable {
     }
 
     private Pair coordkit() {
-        LockClient locks = EtcdLocks.connect("etcd://" + server.address());
+        LockClient locks = EtcdLocks.connect("etcd://" + address);
         open.add(locks::close);
         return Pair.of(locks);
     }
 
     private Client jetcd() {
-        Client jetcd = Client.builder().endpoints("http://" + server.address()).build();
+        Client jetcd = Client.builder().endpoints("http://" + address).build();
         open.add(jetcd::close);
         return jetcd;
     }

@@ -49,12 +49,30 @@ final class MessageTable {
                 table.add("with keys, threads: " + threads, rates);
             }
             measureDelays(table, traffic, programs);
-            for (String name : List.of("coordkit_outbox", "event_publication", "message")) {
-                Patiently.await("an empty table " + name, Duration.ofMinutes(1), () -> isEmpty(bank, name));
-            }
-            bank.checkBalances(traffic.sent());
+            checkDeliveries(bank, traffic, "coordkit_outbox", "event_publication", "message");
         }
         return table;
+    }
+
+    /** Sixteen threads send messages without keys. */
+    static Comparison besideModulith(Network network, Duration warmUp) throws Exception {
+        Traffic traffic = new Traffic();
+        try (SqlServer server = Database.POSTGRESQL.start();
+                Bank bank = Bank.create(network.createDatabase(server, "bank"));
+                Outbox outbox = SqlOutbox.builder(bank.pool()).open();
+                ModulithMessages modulith = ModulithMessages.toListener(bank, traffic)) {
+            Comparison rates = Comparison.ofRates(
+                    16, OutboxMessages.through(outbox, bank, traffic, false), modulith.workers(), warmUp);
+            checkDeliveries(bank, traffic, "coordkit_outbox", "event_publication");
+            return rates;
+        }
+    }
+
+    private static void checkDeliveries(Bank bank, Traffic traffic, String... tables) throws SQLException {
+        for (String name : tables) {
+            Patiently.await("an empty table " + name, Duration.ofMinutes(1), () -> isEmpty(bank, name));
+        }
+        bank.checkBalances(traffic.sent());
     }
 
     private static void measureDelays(RateTable table, Traffic traffic, Map<String, Workers> programs)

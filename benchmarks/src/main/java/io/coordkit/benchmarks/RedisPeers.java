@@ -14,7 +14,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
@@ -24,6 +23,11 @@ final class RedisPeers implements AutoCloseable {
 
     private final RedisServer server = RedisServer.start();
     private final List<Runnable> open = new ArrayList<>();
+    private final String uri;
+
+    RedisPeers(Network network) {
+        uri = "redis://" + network.address(server);
+    }
 
     Pair coordkitOverLettuce() {
         return Pair.of(locksOverLettuce());
@@ -34,7 +38,7 @@ final class RedisPeers implements AutoCloseable {
     }
 
     LockClient locksOverLettuce() {
-        LockClient locks = Locks.open(server.uri(), OVER_LETTUCE, CoordObserver.NONE);
+        LockClient locks = Locks.open(uri, OVER_LETTUCE, CoordObserver.NONE);
         open.add(locks::close);
         return locks;
     }
@@ -52,7 +56,7 @@ final class RedisPeers implements AutoCloseable {
 
     private RedissonClient redisson() {
         Config config = new Config();
-        config.useSingleServer().setAddress(server.uri());
+        config.useSingleServer().setAddress(uri);
         RedissonClient redisson = Redisson.create(config);
         open.add(redisson::shutdown);
         return redisson;
@@ -66,12 +70,16 @@ final class RedisPeers implements AutoCloseable {
 
     /** The lock of Spring Integration, which is woken by messages instead of asking again and again. */
     Pair springIntegration() {
+        return springIntegration(RedisLockRegistry.RedisLockType.PUB_SUB_LOCK);
+    }
+
+    Pair springIntegration(RedisLockRegistry.RedisLockType type) {
         LettuceConnectionFactory factory =
-                new LettuceConnectionFactory(new RedisStandaloneConfiguration("127.0.0.1", server.port()));
+                new LettuceConnectionFactory(LettuceConnectionFactory.createRedisConfiguration(uri));
         factory.afterPropertiesSet();
         factory.start();
         RedisLockRegistry registry = new RedisLockRegistry(factory, "spring");
-        registry.setRedisLockType(RedisLockRegistry.RedisLockType.PUB_SUB_LOCK);
+        registry.setRedisLockType(type);
         open.add(registry::destroy);
         open.add(factory::destroy);
         return (name, held) -> lockAndUnlock(registry.obtain(name), held);
@@ -88,7 +96,7 @@ final class RedisPeers implements AutoCloseable {
      * The scripts of the lock, called through Lettuce without anything else. This is the least that a lock can cost.
      */
     Pair bareScripts() {
-        BareScripts scripts = new BareScripts(server.uri());
+        BareScripts scripts = new BareScripts(uri);
         open.add(scripts::close);
         return (name, held) -> scripts.pair(name);
     }
@@ -101,7 +109,7 @@ final class RedisPeers implements AutoCloseable {
 
     /** One message for each hand-over between these clients, and nothing else. */
     Rounds.Workers bareMessages(int clients) {
-        BareMessages messages = new BareMessages(server.uri(), clients);
+        BareMessages messages = new BareMessages(uri, clients);
         open.add(messages::close);
         return messages::of;
     }

@@ -1,12 +1,14 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockType;
 
 /**
  * Compares the locks that users can take on Redis, by the number of acquires and releases per second. The column "bare"
@@ -20,7 +22,7 @@ final class RedisTable {
     /** Runs all comparisons, which takes about three minutes. */
     static RedisTable measure() throws Exception {
         RedisTable table = new RedisTable();
-        try (RedisPeers peers = new RedisPeers()) {
+        try (RedisPeers peers = new RedisPeers(Network.direct())) {
             Map<String, Pair> each = new LinkedHashMap<>();
             each.put("Lettuce", peers.coordkitOverLettuce());
             each.put("Redisson", peers.coordkitOverRedisson());
@@ -54,6 +56,14 @@ final class RedisTable {
             }
         }
         return table;
+    }
+
+    /** Eight threads with locks of their own. Spring's lock has its default type, which sends no messages. */
+    static Comparison besideSpring(Network network, Duration warmUp) throws Exception {
+        try (RedisPeers peers = new RedisPeers(network)) {
+            Pair spring = peers.springIntegration(RedisLockType.SPIN_LOCK);
+            return Comparison.ofOwnLocks(CONTENDERS, peers.coordkitOverLettuce(), spring, warmUp);
+        }
     }
 
     private static Map<String, Workers> workers(Map<String, Pair> pairs, Function<Pair, Workers> work) {

@@ -25,6 +25,18 @@ final class SagaTable {
         return table;
     }
 
+    /** Sixteen threads on PostgreSQL. Coordkit has its default number of threads for steps. */
+    static Comparison besideDbos(Network network, Duration warmUp) throws Exception {
+        try (SqlServer server = Database.POSTGRESQL.start();
+                Bank bank = Bank.create(network.createDatabase(server, "bank"));
+                SagaTransfer coordkit = SagaTransfer.withDefaults(bank);
+                DbosTransfer dbos = new DbosTransfer(bank)) {
+            Comparison rates = Comparison.ofRates(16, coordkit.workers(), dbos.workers(), warmUp);
+            bank.checkBalances();
+            return rates;
+        }
+    }
+
     private static void measure(RateTable table, Database database) throws Exception {
         try (SqlServer server = database.start();
                 Bank bank = Bank.create(server.createDatabase("bank"));

@@ -72,12 +72,21 @@ final class SagaTransfer implements AutoCloseable {
     }
 
     SagaTransfer(Bank bank, CoordObserver observer) {
+        this(
+                bank,
+                SqlSagas.builder(bank.pool())
+                        .threads(THREADS)
+                        .observer(observer)
+                        .open());
+    }
+
+    private SagaTransfer(Bank bank, Sagas sagas) {
         this.bank = bank;
-        this.sagas = SqlSagas.builder(bank.pool())
-                .threads(THREADS)
-                .observer(observer)
-                .open()
-                .register(TRANSFER);
+        this.sagas = sagas.register(TRANSFER);
+    }
+
+    static SagaTransfer withDefaults(Bank bank) {
+        return new SagaTransfer(bank, SqlSagas.builder(bank.pool()).open());
     }
 
     Sagas sagas() {

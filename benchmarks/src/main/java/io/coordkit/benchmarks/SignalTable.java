@@ -76,10 +76,15 @@ final class SignalTable {
                     new Way("DBOS, send", dbos, dbos::send),
                     new Way("Coordkit, signal without the definition", saga, through(unregistered)),
                     new Way("DBOS, DBOSClient.send", dbos, dbos::sendByClient));
-            table.warmUp(bank, ways.subList(0, 3));
+            table.warmUp(bank, ways.subList(0, 3), WARM_UP);
             for (int round = 0; round < Rounds.ROUNDS; round++) {
                 for (Way way : ways) {
-                    table.run(bank, way, MEAN_PAUSE, table.results.computeIfAbsent(way.name(), name -> new Times()));
+                    table.run(
+                            bank,
+                            way,
+                            SIGNALS,
+                            MEAN_PAUSE,
+                            table.results.computeIfAbsent(way.name(), name -> new Times()));
                 }
             }
             bank.checkBalances(table.signals);
@@ -87,21 +92,54 @@ final class SignalTable {
         return table;
     }
 
+    /**
+     * Compares the senders that reach the receiver only through the database. Coordkit finds their signals at a poll, so
+     * the time of a turn depends on when it begins. Its turns therefore send for a second, the poll's interval.
+     */
+    static Comparison fromAnotherProcess(Network network, Duration warmUp) throws Exception {
+        SignalTable table = new SignalTable();
+        try (SqlServer server = Database.POSTGRESQL.start();
+                Bank bank = Bank.create(network.createDatabase(server, "bank"));
+                Sagas sagas = SqlSagas.builder(bank.pool()).open();
+                Sagas unregistered = SqlSagas.builder(bank.pool()).open();
+                PaidWorkflow dbos = new PaidWorkflow(bank, table::stepBegins)) {
+            PaidSaga saga = new PaidSaga(sagas, table::stepBegins);
+            Way ours = new Way("Coordkit", saga, through(unregistered));
+            Way peers = new Way("DBOS", dbos, dbos::sendByClient);
+            List<Way> withoutPolls = List.of(new Way("Coordkit", saga, through(sagas)), peers);
+            table.warmUp(bank, withoutPolls, Rounds.scaled(warmUp));
+            List<Double> ourMedians = new ArrayList<>();
+            List<Double> peersMedians = new ArrayList<>();
+            for (int round = 0; round < Rounds.ROUNDS; round++) {
+                ourMedians.add(table.median(bank, ours, SIGNALS / 2));
+                peersMedians.add(table.median(bank, peers, SIGNALS / 5));
+            }
+            bank.checkBalances(table.signals);
+            return Comparison.ofTimes(ourMedians, peersMedians);
+        }
+    }
+
+    private double median(Bank bank, Way way, int count) throws Exception {
+        Times times = new Times();
+        run(bank, way, count, MEAN_PAUSE, times);
+        return Rounds.median(times.untilStep());
+    }
+
     private static Sender through(Sagas sagas) {
         return id -> sagas.signal(id, PaidSaga.PAID, PaidSaga.PAYMENT);
     }
 
-    private void warmUp(Bank bank, List<Way> ways) throws Exception {
-        for (long end = System.nanoTime() + WARM_UP.toNanos(); System.nanoTime() - end < 0; ) {
+    private void warmUp(Bank bank, List<Way> ways, Duration total) throws Exception {
+        for (long end = System.nanoTime() + total.toNanos(); System.nanoTime() - end < 0; ) {
             for (Way way : ways) {
-                run(bank, way, Duration.ZERO, new Times());
+                run(bank, way, SIGNALS, Duration.ZERO, new Times());
             }
         }
     }
 
     /** @param meanPause zero for a warm-up without any pauses */
-    private void run(Bank bank, Way way, Duration meanPause, Times times) throws Exception {
-        List<String> ids = Stream.generate(bank::newGid).limit(SIGNALS).toList();
+    private void run(Bank bank, Way way, int count, Duration meanPause, Times times) throws Exception {
+        List<String> ids = Stream.generate(bank::newGid).limit(count).toList();
         ids.forEach(way.receiver()::start);
         ids.forEach(way.receiver()::awaitWaiting);
         TimeUnit.NANOSECONDS.sleep(meanPause.isZero() ? 0 : BEFORE_SENDING.toNanos());

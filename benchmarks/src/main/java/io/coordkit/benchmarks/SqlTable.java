@@ -8,6 +8,7 @@ import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.h2.tools.Server;
@@ -45,6 +46,22 @@ final class SqlTable {
             Directories.delete(directory);
         }
         return databases.table;
+    }
+
+    /** Eight threads with locks of their own, on PostgreSQL. */
+    static Comparison ownLocks(Network network, Duration warmUp) throws Exception {
+        try (SqlServer server = Database.POSTGRESQL.start();
+                SqlPeers peers = new SqlPeers(network.createDatabase(server, "locks"))) {
+            return Comparison.ofOwnLocks(CLIENTS, peers.coordkit(), peers.shedLock(), warmUp);
+        }
+    }
+
+    /** Eight clients that work inside one lock, on PostgreSQL. */
+    static Comparison busyLock(Network network, Duration warmUp) throws Exception {
+        try (SqlServer server = Database.POSTGRESQL.start();
+                SqlPeers peers = new SqlPeers(network.createDatabase(server, "locks"))) {
+            return BusyLock.compare(CLIENTS, peers::coordkit, peers::shedLock, warmUp);
+        }
     }
 
     private void measure(String database, SqlServer server) throws Exception {

@@ -8,6 +8,9 @@ import com.atomikos.icatch.jta.UserTransactionManager;
 import com.atomikos.icatch.provider.ConfigProperties;
 import com.atomikos.jdbc.AtomikosDataSourceBean;
 import com.mysql.cj.jdbc.MysqlXid;
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
 import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.server.SqlServer;
 import jakarta.transaction.TransactionManager;
@@ -23,6 +26,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,6 +84,24 @@ final class TwoPhasePrograms implements AutoCloseable {
         }
     }
 
+    /** As {@link #on}, with only Narayana and a kit. The kit has its log in the first database, and not in files. */
+    static TwoPhasePrograms withKit(List<String> urls, TransactionManager narayana) throws Exception {
+        TwoPhasePrograms programs = new TwoPhasePrograms(Files.createTempDirectory("coordkit-two-phase"), narayana);
+        try {
+            Map<String, XADataSource> sources = TwoPhaseTransfer.createAccounts(urls);
+            programs.programs.put(RateTable.COORDKIT, programs.kit(urls.get(0), sources));
+            programs.programs.put("Narayana", programs.narayana(sources));
+            return programs;
+        } catch (Exception e) {
+            programs.close();
+            throw e;
+        }
+    }
+
+    Workers named(String name) {
+        return Objects.requireNonNull(programs.get(name));
+    }
+
     /** The programs by name. */
     Map<String, Workers> all() {
         return programs;
@@ -89,6 +111,19 @@ final class TwoPhasePrograms implements AutoCloseable {
         TwoPhaseTransfer transfer = new TwoPhaseTransfer(sources);
         open.push(transfer::close);
         return transfer.workers();
+    }
+
+    private Workers kit(String url, Map<String, XADataSource> sources) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(url);
+        open.push(pool::close);
+        CoordkitSetup setup = Coordkit.on(pool).name("bank");
+        sources.forEach(setup::xaDatabase);
+        Coordkit kit = setup.open();
+        open.push(kit::close);
+        AtomicLong number = new AtomicLong();
+        return thread ->
+                () -> TwoPhaseTransfer.transfer(kit.twoPhase(), "order-" + number.incrementAndGet(), sources.keySet());
     }
 
     /** An open connection of a pool. */

@@ -23,16 +23,36 @@ final class TwoPhaseTable {
     /** Takes about four minutes for each database. */
     static RateTable measure(List<Database> databases) throws Exception {
         RateTable table = new RateTable("two-phase commits per second");
-        Path directory = Files.createTempDirectory("coordkit-narayana");
-        try {
-            TransactionManager narayana = Narayana.start(directory);
+        return withNarayana(narayana -> {
             for (Database database : databases) {
                 measure(table, database, narayana);
             }
+            return table;
+        });
+    }
+
+    interface NarayanaUse<T> {
+        T run(TransactionManager narayana) throws Exception;
+    }
+
+    /** Starts Narayana, and deletes its log afterwards. */
+    static <T> T withNarayana(NarayanaUse<T> use) throws Exception {
+        Path directory = Files.createTempDirectory("coordkit-narayana");
+        try {
+            return use.run(Narayana.start(directory));
         } finally {
             Directories.delete(directory);
         }
-        return table;
+    }
+
+    /** Sixteen threads on PostgreSQL, with Coordkit's log where {@code Coordkit.on} puts it. */
+    static Comparison besideNarayana(TransactionManager narayana, Network network, Duration warmUp) throws Exception {
+        try (SqlServer one = Database.POSTGRESQL.start();
+                SqlServer two = Database.POSTGRESQL.start();
+                TwoPhasePrograms programs = TwoPhasePrograms.withKit(
+                        List.of(network.createDatabase(one, "bank"), network.createDatabase(two, "bank")), narayana)) {
+            return Comparison.ofRates(16, programs.named(RateTable.COORDKIT), programs.named("Narayana"), warmUp);
+        }
     }
 
     private static void measure(RateTable table, Database database, TransactionManager narayana) throws Exception {

@@ -4,6 +4,7 @@ import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.twophase.TwoPhaseCoordinator;
@@ -80,18 +81,16 @@ final class TwoPhaseTransfer implements AutoCloseable {
     }
 
     Workers workers() {
-        return thread -> this::transfer;
+        return thread -> () -> transfer(coordinator, run + transfers.incrementAndGet(), databases);
     }
 
-    private void transfer() throws InterruptedException {
-        Outcome<Integer> outcome = coordinator
-                .begin(run + transfers.incrementAndGet())
-                .run(tx -> {
-                    for (String database : databases) {
-                        deposit(tx.connection(database));
-                    }
-                    return databases.size();
-                });
+    static void transfer(TwoPhase coordinator, String gid, Set<String> databases) throws InterruptedException {
+        Outcome<Integer> outcome = coordinator.begin(gid).run(tx -> {
+            for (String database : databases) {
+                deposit(tx.connection(database));
+            }
+            return databases.size();
+        });
         if (!(outcome instanceof Outcome.Committed)) {
             throw new IllegalStateException("Not committed: " + outcome);
         }

@@ -1,0 +1,93 @@
+package io.coordkit.benchmarks;
+
+import io.coordkit.benchmarks.Rounds.Workers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * What Coordkit and one peer have reached in the same run, as the cells of Markdown tables.
+ *
+ * @param ours Coordkit's result, with its unit
+ * @param peers the peer's result
+ * @param ratio how many times as fast as the peer Coordkit was
+ * @param remark what readers must know beside the ratio; may be empty
+ */
+record Comparison(String ours, String peers, Ratio ratio, String remark) {
+    private static final String PEER = "peer";
+    private static final int WARM_UP_TURNS = 5;
+
+    /** Warms both programs up in turns, each for the given time. Few threads leave the compiler processor time. */
+    static void warmUp(int threads, Workers coordkit, Workers peer, Duration each) throws Exception {
+        Map<String, Workers> programs = RateTable.programs(coordkit, PEER, peer);
+        long turn = Rounds.scaled(each).toNanos() / WARM_UP_TURNS;
+        for (int i = 0; i < WARM_UP_TURNS; i++) {
+            Rounds.warmUp(2, programs, turn - turn / 5);
+            Rounds.warmUp(threads, programs, turn / 5);
+        }
+    }
+
+    /** Compares two clients whose threads have locks of their own. */
+    static Comparison ofOwnLocks(int threads, Pair coordkit, Pair peer, Duration warmUp) throws Exception {
+        warmUp(threads, Pair.ownNames(coordkit), Pair.ownNames(peer), warmUp);
+        return ofRounds(threads, Pair.ownNames(coordkit), Pair.ownNames(peer), Rounds.USUAL_ROUND);
+    }
+
+    /** Warms both programs up, and compares their rates in rounds of half a second. */
+    static Comparison ofRates(int threads, Workers coordkit, Workers peer, Duration warmUp) throws Exception {
+        warmUp(threads, coordkit, peer, warmUp);
+        return ofRounds(threads, coordkit, peer, TransferTable.ROUND);
+    }
+
+    static Comparison ofRounds(int threads, Workers coordkit, Workers peer, Duration round) throws Exception {
+        Map<String, List<Double>> rates =
+                Rounds.rates(threads, RateTable.programs(coordkit, PEER, peer), Rounds.scaled(round));
+        List<Double> ours = Objects.requireNonNull(rates.get(RateTable.COORDKIT));
+        List<Double> peers = Objects.requireNonNull(rates.get(PEER));
+        return new Comparison(perSecond(ours), perSecond(peers), Ratio.of(ours, peers), "");
+    }
+
+    /** Compares times in milliseconds, one for each round. */
+    static Comparison ofTimes(List<Double> ours, List<Double> peers) {
+        double our = Rounds.median(ours);
+        double their = Rounds.median(peers);
+        return new Comparison(millis(our), millis(their), Ratio.of(speeds(ours), speeds(peers)), against(our, their));
+    }
+
+    private static List<Double> speeds(List<Double> times) {
+        return times.stream().map(time -> 1 / time).toList();
+    }
+
+    Comparison withLongestWaits(double ourMillis, double peersMillis) {
+        return new Comparison(ours, peers, ratio, "longest wait " + against(ourMillis, peersMillis));
+    }
+
+    /** The ratio and the remark, as one cell. */
+    String summary() {
+        return number(ratio.median()) + (remark.isEmpty() ? "" : " (" + remark + ")");
+    }
+
+    /** Both results, and the ratio with its interval, as three cells. */
+    String details() {
+        return "%s | %s | %s (%s to %s)"
+                .formatted(ours, peers, number(ratio.median()), number(ratio.low()), number(ratio.high()));
+    }
+
+    private static String number(double ratio) {
+        return String.format(Locale.ROOT, ratio < 0.1 ? "%.3f" : "%.2f", ratio);
+    }
+
+    private static String perSecond(List<Double> rates) {
+        return String.format(Locale.ROOT, "%,.0f/s", Rounds.median(rates));
+    }
+
+    private static String against(double ourMillis, double peersMillis) {
+        return millis(ourMillis) + " against " + millis(peersMillis);
+    }
+
+    private static String millis(double time) {
+        return String.format(Locale.ROOT, time < 10 ? "%.1f ms" : "%,.0f ms", time);
+    }
+}

@@ -1,0 +1,140 @@
+package io.coordkit.benchmarks;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Measures the table of the README: Coordkit with its default settings beside one peer for each kind of work, without a
+ * delay and with 1 ms. Prints Markdown. A row that fails does not keep the others from running.
+ */
+final class ReadmeTable {
+    private static final String SUMMARY =
+            "| Work | Compared with | Times as fast, no delay | With 1 ms |\n|---|---|---|---|";
+    private static final String DETAILS = "| Work | Delay | Coordkit | Peer | Times as fast |\n|---|---|---|---|---|";
+
+    /** The second measurement of a row finds the code compiled. Only its connections and its server are new. */
+    private static final Duration SECOND_WARM_UP = Duration.ofSeconds(2);
+
+    private static final List<Row> ROWS = List.of(
+            new Row(
+                    "Redis",
+                    "Redis, 8 threads with their own locks",
+                    "Spring's `RedisLockRegistry`",
+                    twice(RedisTable::besideSpring, 5)),
+            new Row("OwnLocks", "PostgreSQL, 8 threads with their own locks", "ShedLock", twice(SqlTable::ownLocks, 5)),
+            new Row(
+                    "BusyLock",
+                    "PostgreSQL, 8 clients that compete for one lock",
+                    "ShedLock",
+                    twice(SqlTable::busyLock, 3)),
+            new Row(
+                    "Etcd",
+                    "etcd, 80 clients that compete for one lock",
+                    "jetcd's `Lock`",
+                    twice(EtcdTable::busyLock, 6)),
+            new Row(
+                    "Seata",
+                    "Try-Confirm-Cancel on PostgreSQL, over the network, 16 threads",
+                    "Seata",
+                    () -> SeataTable.withAndWithoutDelay(Duration.ofSeconds(45), SECOND_WARM_UP)),
+            new Row("Narayana", "Two-phase commit on PostgreSQL, 16 threads", "Narayana", ReadmeTable::twoPhase),
+            new Row(
+                    "Saga",
+                    "A saga with three local steps on PostgreSQL, 16 threads",
+                    "DBOS Transact",
+                    twice(SagaTable::besideDbos, 17)),
+            new Row(
+                    "Signal",
+                    "From a signal of another process to the saga's next step",
+                    "DBOS Transact",
+                    twice(SignalTable::fromAnotherProcess, 5)),
+            new Row(
+                    "Messages",
+                    "Messages without keys on PostgreSQL, 16 threads",
+                    "Spring Modulith",
+                    twice(MessageTable::besideModulith, 14)));
+
+    private final List<String> summary = new ArrayList<>();
+    private final List<String> details = new ArrayList<>();
+    private final List<Exception> failures = new ArrayList<>();
+
+    /** Starts its servers and programs, warms each program up for the given time, and measures. */
+    private interface Measurement {
+        Comparison on(Network network, Duration warmUp) throws Exception;
+    }
+
+    record Results(Comparison direct, Comparison delayed) {}
+
+    private interface Measurements {
+        Results run() throws Exception;
+    }
+
+    /** @param name chooses the row, as in {@code ReadmeTable.Redis} */
+    private record Row(String name, String work, String peer, Measurements measurements) {}
+
+    private ReadmeTable() {}
+
+    private static Measurements twice(Measurement measurement, int warmUpSeconds) {
+        return () -> {
+            try (Network direct = Network.direct();
+                    Network delayed = Network.delayed()) {
+                return new Results(
+                        measurement.on(direct, Duration.ofSeconds(warmUpSeconds)),
+                        measurement.on(delayed, SECOND_WARM_UP));
+            }
+        };
+    }
+
+    private static Results twoPhase() throws Exception {
+        return TwoPhaseTable.withNarayana(
+                narayana -> twice((network, warmUp) -> TwoPhaseTable.besideNarayana(narayana, network, warmUp), 30)
+                        .run());
+    }
+
+    /** Measures the chosen rows, which takes 13 minutes for all. Prints each row as soon as it is measured. */
+    static ReadmeTable measure(Predicate<String> isChosen) {
+        ReadmeTable table = new ReadmeTable();
+        ROWS.stream().filter(row -> isChosen.test("ReadmeTable." + row.name())).forEach(table::measure);
+        return table;
+    }
+
+    private void measure(Row row) {
+        try {
+            Results results = row.measurements().run();
+            add(
+                    summary,
+                    row.work(),
+                    row.peer(),
+                    results.direct().summary(),
+                    results.delayed().summary());
+            add(details, row.work(), "none", results.direct().details());
+            add(details, "The same", "1 ms", results.delayed().details());
+        } catch (Exception e) {
+            System.out.println("ReadmeTable." + row.name() + " has failed: " + e);
+            failures.add(e);
+        }
+    }
+
+    private static void add(List<String> table, String... cells) {
+        String line = "| " + String.join(" | ", cells) + " |";
+        table.add(line);
+        System.out.println(line);
+    }
+
+    boolean isEmpty() {
+        return summary.isEmpty() && failures.isEmpty();
+    }
+
+    /** Prints the table for the README, and the one for the page of the benchmarks. Then throws if a row has failed. */
+    void print() {
+        System.out.printf("%n%s%n%s%n", SUMMARY, String.join("\n", summary));
+        System.out.printf("%n%s%n%s%n", DETAILS, String.join("\n", details));
+        if (!failures.isEmpty()) {
+            IllegalStateException incomplete = new IllegalStateException("The table lacks the rows that have failed");
+            failures.forEach(incomplete::addSuppressed);
+            throw incomplete;
+        }
+    }
+}
