@@ -103,7 +103,7 @@ class SagaSignalCommandTest extends SagaOperator {
         startWaiting(order.step(paid).pivot(ship));
         send("if the signal is lost", "ten");
         assertThat(awaitListed()).contains("The signal's value is refused");
-        assertThat(offered()).containsExactly("retry", "signal", "discard", "cancel", "abandon");
+        assertThat(offered()).containsExactly("signal", "retry", "discard", "cancel", "abandon");
         assertThat(bars()).containsExactly("paid: signal STOPPED 0", "ship: action OPEN 1");
         follow("Discard the value");
         TxnShop.await("the new wait", () -> show().waitsFor().isPresent());
@@ -120,7 +120,7 @@ class SagaSignalCommandTest extends SagaOperator {
         assertThat(advice("to undo the saga")).contains("stops again at the unreadable signal");
         follow("to undo the saga");
         awaitListed();
-        assertThat(offered()).containsExactly("retry", "signal", "discard", "abandon");
+        assertThat(offered()).containsExactly("signal", "retry", "discard", "abandon");
         assertThat(advice("last resort")).contains("NOT compensated: 'paid'");
         send(WHAT, "12");
         awaitEnd(SagaState.COMPENSATED);
