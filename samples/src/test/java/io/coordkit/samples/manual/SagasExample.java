@@ -1,6 +1,5 @@
 package io.coordkit.samples.manual;
 
-import java.util.Optional;
 import io.coordkit.Coordkit;
 import io.coordkit.ServiceAccess;
 import io.coordkit.saga.KeyGuarantee;
@@ -15,6 +14,7 @@ import io.coordkit.txn.ParticipantType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** The Java of docs/guides/sagas.md. */
