@@ -22,9 +22,9 @@ class RoundTripsTest {
     private static final List<Row> TABLE = List.of(
             // The call, and its round trips on PostgreSQL and on MariaDB
             new Row("TCC, two participants, until confirmed", 13, 21, UsualCalls::tcc),
-            new Row("TCC, one try with a result, until confirmed", 9, 13, UsualCalls::tccWithResult),
-            new Row("saga with one step", 4, 6, UsualCalls::sagaWithOneStep),
-            new Row("saga with three steps", 10, 16, UsualCalls::sagaWithThreeSteps),
+            new Row("TCC, one try with a result, until confirmed", 7, 13, UsualCalls::tccWithResult),
+            new Row("saga with one step", 3, 6, UsualCalls::sagaWithOneStep),
+            new Row("saga with three steps", 7, 16, UsualCalls::sagaWithThreeSteps),
             new Row("transaction that starts a saga", 4, 6, UsualCalls::startInTransaction),
             new Row("signal, until its saga has ended", 6, 6, UsualCalls::signal),
             new Row("transaction with a message with a key, until deleted", 6, 9, UsualCalls::messageWithKey),

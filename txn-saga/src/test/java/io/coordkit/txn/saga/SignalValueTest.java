@@ -73,8 +73,7 @@ class SignalValueTest {
                 .isThrownBy(() -> new SignalValue<>(SagaSignal.named("paid", JSON, payment -> null), SENT))
                 .withMessageContaining("no usable identity");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new SignalValue<>(
-                        SagaSignal.named("paid", JSON, payment -> new StringBuilder(payment.id())), SENT))
+                .isThrownBy(() -> new SignalValue<>(SagaSignal.named("paid", JSON, payment -> new Object()), SENT))
                 .withMessageContaining("no usable identity");
     }
 }
