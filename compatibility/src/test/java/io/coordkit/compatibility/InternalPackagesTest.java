@@ -58,7 +58,8 @@ class InternalPackagesTest {
             modules("coord-spring-boot*-starter").mayUse("spring.internal"),
 
             // Tools. Only coordctl connects to stores itself.
-            modules("coord-console coordctl").mayUse("internal internal.assembly id.internal saga.internal txn.internal"),
+            modules("coord-console coordctl")
+                    .mayUse("internal internal.assembly id.internal saga.internal txn.internal"),
             modules("coord-console").mayUse("internal.server lock.internal outbox.internal"),
             modules("coordctl").mayUse("console.internal console.internal.web"),
             modules("coordctl")
