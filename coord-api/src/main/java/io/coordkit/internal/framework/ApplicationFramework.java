@@ -163,6 +163,9 @@ public interface ApplicationFramework {
         /** Whether the commit on the lent connection has failed, and has certainly not taken effect. */
         boolean isCommitRefused();
 
+        /** Whether the commit on the lent connection has failed, but may have taken effect. */
+        boolean isCommitInDoubt();
+
         /** Restores the settings of an adopted connection. Call this before it returns to its pool. */
         void restore();
 

@@ -466,7 +466,7 @@ enum PostgreSqlDialect implements Dialect {
      */
     private static boolean commitsWith(Statements sql, RowUpdate update) throws SQLException {
         try {
-            sql.executeAll(
+            sql.executeWithCommit(
                     "WITH written AS (" + update.statement() + " RETURNING 1) SELECT CAST(CASE COUNT(*) WHEN 1 THEN '1'"
                             + " ELSE '" + NO_ROW + "' END AS INT) FROM written; COMMIT",
                     update.arguments());

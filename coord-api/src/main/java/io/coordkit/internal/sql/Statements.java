@@ -65,9 +65,10 @@ public class Statements {
         }
     }
 
-    /** Runs statements that are separated by semicolons, and ignores their results. */
-    final void executeAll(String sql, @Nullable Object... arguments) throws SQLException {
+    /** Runs statements that are separated by semicolons and end with a commit, and ignores their results. */
+    final void executeWithCommit(String sql, @Nullable Object... arguments) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {
+            statement.setQueryTimeout(0); // the pool's default for queries does not apply to other commits either
             bind(statement, arguments);
             run(statement, statement::execute);
         }

@@ -172,6 +172,19 @@ class LastWriteTest {
         }
     }
 
+    @Test
+    void slowCommit_outlastsTheDefaultTimeoutOfQueries() throws SQLException {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql"
+                + " AS 'BEGIN PERFORM pg_sleep(4); RETURN NULL; END'");
+        database.execute("CREATE CONSTRAINT TRIGGER late AFTER INSERT ON t INITIALLY DEFERRED"
+                + " FOR EACH ROW EXECUTE FUNCTION slow()");
+        try (HikariDataSource pool = pool(database.url() + "&queryTimeout=3")) {
+            step(runner(pool), 0);
+        }
+        assertThat(database.number(EFFECTS)).isEqualTo(1);
+    }
+
     /** The step can only commit here if its commit has not waited for the answer to the write. */
     @Test
     void lostAnswer_leavesTheResultUnknown() throws Exception {

@@ -11,8 +11,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * A callback whose failure after the commit is only logged. Spring would skip all later callbacks. In a list of
  * confirms, those belong to other orders.
  *
- * <p>The callback also learns of a rollback where Spring takes the failed commit for unknown. Coordkit's last write may be
- * part of that commit, and fails in ordinary situations, such as a cancelled saga.
+ * <p>After a failed commit, the callback learns what Coordkit knows. Some managers take each such failure for a rollback,
+ * and others for unknown. But Coordkit's last write may be part of that commit. It is refused in ordinary situations,
+ * such as a cancelled saga, and it may still wait for its row when the connection is lost.
  */
 record IsolatedCallback(TransactionSynchronization callback, ApplicationFramework.Transaction transaction)
         implements TransactionSynchronization {
@@ -60,6 +61,9 @@ record IsolatedCallback(TransactionSynchronization callback, ApplicationFramewor
 
     @Override
     public void afterCompletion(int status) {
-        callback.afterCompletion(transaction.isCommitRefused() ? STATUS_ROLLED_BACK : status);
+        callback.afterCompletion(
+                transaction.isCommitRefused()
+                        ? STATUS_ROLLED_BACK
+                        : transaction.isCommitInDoubt() ? STATUS_UNKNOWN : status);
     }
 }

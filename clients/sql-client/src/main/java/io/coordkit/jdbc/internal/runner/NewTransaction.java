@@ -211,6 +211,11 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
+    public boolean isCommitInDoubt() {
+        return !attempts.isEmpty() && local().end().isInDoubt();
+    }
+
+    @Override
     public void restore() {
         if (adopted != null) {
             attempts.forEach(LocalTransaction::takeBack);

@@ -52,6 +52,11 @@ final class TransactionEnd {
         return failure != null && result == Result.NOT_COMMITTED;
     }
 
+    /** Whether the commit has failed, but may have taken effect. */
+    boolean isInDoubt() {
+        return failure != null && result == Result.UNKNOWN;
+    }
+
     void sendWithCommit(LastWrite write) {
         withCommit = write;
     }
