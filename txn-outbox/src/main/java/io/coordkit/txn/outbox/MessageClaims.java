@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,31 +107,47 @@ final class MessageClaims {
      *   <li>The isolation level is SERIALIZABLE. Senders that write to each other's pages would then all fail.
      * </ul>
      *
-     * @param claim a number without deaths. If this method throws, pass it to {@link #releaseTaken}
+     * @param claim a number without deaths. If this method throws after a call of {@code sending}, pass it to {@link
+     *     #releaseTaken}
      * @param room the most messages to claim
      * @param newest messages that were created later are not offered, unless the database's clock was set back
+     * @param sending is called before the statement is sent, and returns a time by the database's clock. A statement that
+     *     arrives after that time offers nothing, because its sender may have given up
      */
-    List<Read> take(long claim, String destination, MessageKey from, int limit, int room, long newest) {
+    List<Read> take(
+            long claim, String destination, MessageKey from, int limit, int room, long newest, LongSupplier sending) {
         String statement = "WITH page AS (" + pageQuery(limit, ifDue(HeaderColumn.NAME)) + "),"
                 + " due AS (SELECT seq, created_ms, message_key >= ? AND " + NEW + " AS is_new FROM page"
                 + " WHERE failures = 0 AND due_ms <= " + sql.now + "),"
                 + " offered AS (SELECT seq FROM due WHERE (created_ms <= ? OR created_ms > " + sql.now + ")"
-                + " AND (SELECT bool_and(is_new) FROM due)"
+                + " AND " + sql.now + " <= ? AND (SELECT bool_and(is_new) FROM due)"
                 + " AND current_setting('transaction_isolation') <> 'serializable'),"
                 + " taken AS (UPDATE " + sql.byNumber() + " SET claim = ?, due_ms = " + sql.now + " + ?"
                 + " WHERE seq = ANY (ARRAY(SELECT free.seq FROM offered, LATERAL (SELECT seq FROM " + sql.byNumber()
                 + " WHERE seq = offered.seq AND " + NEW + " FOR UPDATE SKIP LOCKED) AS free LIMIT ?)) RETURNING seq)"
                 + " SELECT *, seq IN (TABLE offered), seq IN (TABLE taken) FROM page";
-        List<Object> arguments =
-                List.of(destination, from.bytes(), MessageKey.FIRST_KEYLESS.bytes(), newest, claim, leaseMillis, room);
         AtomicBoolean wasSent = new AtomicBoolean();
         return call(session -> {
             if (wasSent.getAndSet(true)) { // the first answer may be lost
                 releaseTaken(session, claim, destination, from);
             }
+            List<Object> arguments = List.of(
+                    destination,
+                    from.bytes(),
+                    MessageKey.FIRST_KEYLESS.bytes(),
+                    newest,
+                    sending.getAsLong(),
+                    claim,
+                    leaseMillis,
+                    room);
             return session.list(
                     row -> new Read(stored(row), row.getBoolean(13), row.getBoolean(14)), statement, arguments);
         });
+    }
+
+    /** Returns the database's time. */
+    long now() {
+        return call(session -> session.one(row -> row.getLong(1), "SELECT " + sql.now));
     }
 
     /** Gives back what {@link #take} has claimed, if the numbers of these messages are unknown. */

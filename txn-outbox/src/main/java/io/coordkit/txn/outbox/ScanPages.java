@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * claim or to pass on. Used only by the sender's thread.
  */
 final class ScanPages {
+    /** Less than the time after which a sender gives up a statement, and releases its claim. */
+    private static final long LATEST_ARRIVAL_MILLIS = 2_000;
+
     private final String destination;
     private final MessageClaims claims;
     private final OpenBatches open;
@@ -24,6 +28,11 @@ final class ScanPages {
 
     /** The claim of the last page, until its batches have reached the sender. */
     private @Nullable Claim unused;
+
+    /** The database's time in the last answer that had one, and when that answer was requested. Zero at first. */
+    private long readMillis;
+
+    private long readNanos;
 
     private record Claim(long number, MessageKey from) {}
 
@@ -47,12 +56,15 @@ final class ScanPages {
      * @param newest messages that were created later are not claimed
      */
     Page read(MessageKey from, int limit, int room, long newest) {
+        long began = System.nanoTime();
         Page page = mayTake && expectsKeyless && claims.canTake()
                 ? take(from, limit, room, newest)
                 : new Page(claims.page(destination, from, limit), Set.of(), Map.of());
         List<StoredMessage> messages = page.messages();
         if (!messages.isEmpty()) {
             expectsKeyless = messages.get(messages.size() - 1).key().isKeyless();
+            readMillis = messages.get(0).readMillis();
+            readNanos = began;
         }
         return page;
     }
@@ -60,8 +72,14 @@ final class ScanPages {
     private Page take(MessageKey from, int limit, int room, long newest) {
         long claim = DeliveryCrashes.newClaim(0);
         long sent = System.nanoTime();
-        unused = new Claim(claim, from);
-        List<MessageClaims.Read> rows = claims.take(claim, destination, from, limit, room, newest);
+        if (readMillis == 0) {
+            readMillis = claims.now();
+            readNanos = sent;
+        }
+        List<MessageClaims.Read> rows = claims.take(claim, destination, from, limit, room, newest, () -> {
+            unused = new Claim(claim, from);
+            return readMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNanos) + LATEST_ARRIVAL_MILLIS;
+        });
         Set<Long> offered = new HashSet<>();
         Set<Long> surplus = new HashSet<>();
         Map<MessageKey, MessageBatch> batches = new LinkedHashMap<>();

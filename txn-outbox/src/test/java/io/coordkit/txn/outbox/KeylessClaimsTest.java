@@ -1,8 +1,11 @@
 package io.coordkit.txn.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.BackendUnreachableException;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
@@ -55,7 +58,9 @@ class KeylessClaimsTest extends Deliveries {
     }
 
     private static List<String> take(MessageClaims claims, int room, long newest) {
-        return claims.take(DeliveryCrashes.newClaim(0), "mail", MessageKey.FIRST, 8, room, newest).stream()
+        return claims
+                .take(DeliveryCrashes.newClaim(0), "mail", MessageKey.FIRST, 8, room, newest, () -> Long.MAX_VALUE)
+                .stream()
                 .filter(MessageClaims.Read::isTaken)
                 .map(row -> row.message().id())
                 .toList();
@@ -93,6 +98,29 @@ class KeylessClaimsTest extends Deliveries {
         change(ids.get(3), "created_ms = created_ms + 3600000"); // the clock was set back
 
         assertThat(take(claims(pool), 8, 1)).containsExactly(ids.get(1), ids.get(3));
+    }
+
+    @Test
+    void aStatementThatArrivesLate_takesNothing_butStillReadsThePage() throws SQLException {
+        sendKeyless(2);
+        MessageClaims claims = claims(pool);
+        long past = claims.now() - 1;
+
+        assertThat(claims.take(DeliveryCrashes.newClaim(0), "mail", MessageKey.FIRST, 8, 8, Long.MAX_VALUE, () -> past))
+                .hasSize(2)
+                .noneMatch(row -> row.isOffered() || row.isTaken());
+    }
+
+    @Test
+    void aStatementThatWasNeverSent_leavesNothingToGiveBack() {
+        ScanPages pages = new ScanPages("mail", AttemptKind.FIRST, claims(pool), null);
+        pages.read(MessageKey.FIRST, 8, 8, Long.MAX_VALUE);
+        pages.used();
+        pool.close();
+
+        assertThatThrownBy(() -> pages.read(MessageKey.FIRST, 8, 8, Long.MAX_VALUE))
+                .isInstanceOf(BackendUnreachableException.class);
+        assertThatCode(pages::giveBack).doesNotThrowAnyException();
     }
 
     @Test
