@@ -46,8 +46,8 @@ final class UsualCalls implements AutoCloseable {
             saga("three").step(step("a")).step(step("b")).step(step("c"));
     private static final Saga<String> WAITING = saga("waiting").pivot(SagaStep.signal(PAID, Duration.ofHours(1)));
 
-    /** Many transactions share this write in the background. */
-    private static final String SHARED = ".*UPDATE \\S*coordkit_txn\\S* SET.*";
+    /** Many transactions share the write of their end, and the renewal of the lease, in the background. */
+    private static final String SHARED = ".*UPDATE \\S*coordkit_txn\\S* SET (state = state \\+ 2|until_ms =).*";
 
     private final Wire wire;
     private final Handle direct;
