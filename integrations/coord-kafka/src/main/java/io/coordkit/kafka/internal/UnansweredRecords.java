@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -55,13 +56,16 @@ final class UnansweredRecords {
         return count >= TOO_MANY;
     }
 
-    /** Returns the overdue records of a topic, each only once. */
-    synchronized List<Waiting> takeOverdue(String topic) {
+    /**
+     * Passes on the overdue records of a topic, each only once. Other threads wait meanwhile. They would otherwise find
+     * neither these records nor their outages, and keep sending.
+     */
+    synchronized void takeOverdue(String topic, Consumer<Waiting> taker) {
         long now = System.nanoTime();
         List<Waiting> overdue = byTopic.getOrDefault(topic, Set.of()).stream()
                 .takeWhile(record -> now - record.sent() >= OVERDUE)
                 .toList();
         overdue.forEach(record -> forget(topic, record));
-        return overdue;
+        overdue.forEach(taker);
     }
 }

@@ -96,7 +96,7 @@ final class UnavailablePartitions {
         int count = producer.partitionsFor(record.topic()).size();
         outages.remove(topic);
         if (isCrowded) {
-            unanswered.takeOverdue(record.topic()).forEach(overdue -> addOverdue(record.topic(), count, overdue));
+            unanswered.takeOverdue(record.topic(), overdue -> addOverdue(record.topic(), count, overdue));
         }
         Integer partition = partitionOf(record.partition(), record.key(), count);
         return partition == null
