@@ -11,6 +11,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.sql.SqlFence;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -82,7 +83,15 @@ class SnapshotIsolationTest {
             throws Exception {
         String id = UUID.randomUUID().toString();
         kit.sagas().start(WAITING, "waiting-" + id, "text");
-        kit.awaitIdle(Duration.ofMinutes(1));
+        Patiently.await(
+                "the wait",
+                Duration.ofMinutes(1),
+                () -> kit.sagas()
+                        .admin()
+                        .show("waiting-" + id)
+                        .orElseThrow()
+                        .waitsFor()
+                        .isPresent());
         try (Connection first = DriverManager.getConnection(shop.pool.getJdbcUrl());
                 Connection second = DriverManager.getConnection(shop.pool.getJdbcUrl())) {
             for (Connection each : List.of(first, second)) {

@@ -226,7 +226,7 @@ final class SagaCommand {
             name = "signal",
             description = {
                 "Send the signal that a saga waits for, or replace an unreadable value. First run saga show, which names the signal and prints this command.",
-                "The value must have the identity that the application would send, such as the payment's id. If the signal has no identity, the whole value must be equal. Otherwise a later signal fails in the application, and a person must compare the two."
+                "The value must have the identity that the application would send, such as the payment's id. If the signal has no identity, the whole value must be equal. Otherwise a later signal fails in the application, and a person must then compare the two."
             })
     static final class Signal implements Subcommand {
         @Mixin

@@ -20,7 +20,7 @@ final class SagaAdvice {
             + " that the payment or other event has happened";
     private static final String SAME_VALUE = "The value must have the identity that the application would send, such as"
             + " the payment's id. If the signal has no identity, the whole value must be equal. Otherwise a later signal"
-            + " fails in the application, and a person must compare the two";
+            + " fails in the application, and a person must then compare the two";
 
     private SagaAdvice() {}
 
