@@ -112,6 +112,7 @@ class KeylessClaimsTest extends Deliveries {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // an empty table never asks for the open batches
     void aStatementThatWasNeverSent_leavesNothingToGiveBack() {
         ScanPages pages = new ScanPages("mail", AttemptKind.FIRST, claims(pool), null);
         pages.read(MessageKey.FIRST, 8, 8, Long.MAX_VALUE);
