@@ -17,7 +17,7 @@ class PagesTest {
 
     @Test
     void theProgramsOfTheReadme_areWhole_andHaveAtMostFiftyLines() throws IOException {
-        assertThat(matches("(?s)```java\n(.*?)```", README))
+        assertThat(matches("(?s)```java\n(import .*?)```", README))
                 .map(program -> "package examples;\n\n" + program)
                 .containsExactly(
                         Files.readString(SOURCES.resolve("FirstLock.java")),
@@ -26,11 +26,19 @@ class PagesTest {
     }
 
     @Test
+    void theLockedMethodOfTheReadme_isThatOfTheExample() throws IOException {
+        assertThat(Path.of("spring/src/test/java/examples/manual/Prices.java"))
+                .content()
+                .contains(matches("(?s)```java\n(@Locked.*?)```", README).get(0).indent(4));
+    }
+
+    @Test
     void theBuildFilesOfTheManual_nameThisVersion() throws IOException {
         String version =
                 matches("<version>(.+?)</version>", Path.of("../pom.xml")).get(0);
         assertThat(matches("coord-bom(?::|</artifactId>\\s+<version>)([^\"<]+)", Path.of("../docs/start/install.md")))
                 .containsExactly(version, version);
+        assertThat(matches("<version>(.+?)</version>", README)).containsExactly(version);
     }
 
     @Test

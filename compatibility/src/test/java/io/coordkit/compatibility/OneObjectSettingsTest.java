@@ -104,7 +104,7 @@ class OneObjectSettingsTest {
 
         assertThatThrownBy(() -> nextId(etcd))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContainingAll("would repeat", "docs/guides/ids.md");
+                .hasMessageContainingAll("would repeat", "docs/reference/ids.md");
 
         try (Client client =
                 Client.builder().endpoints(etcd.replace("etcd:", "http:")).build()) {

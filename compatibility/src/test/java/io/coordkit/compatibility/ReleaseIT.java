@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A staged release, and projects of users that get Coordkit from it alone. Shows what docs/reference/packaging.md says. */
+/** A staged release, and projects of users that get Coordkit from it alone. Shows what docs/reference/modules.md says. */
 @Tag("soak")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ReleaseIT {

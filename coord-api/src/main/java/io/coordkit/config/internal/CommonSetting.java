@@ -19,7 +19,7 @@ public final class CommonSetting {
 
     public static final Setting<Integer> POOL_SIZE = TABLE.number("pool-size", 1)
             .unset("read from the pool")
-            .help("The greatest number of connections of your [pool](../production/databases.md#connection-pools)."
+            .help("The greatest number of connections of your [pool](../production/pools.md#the-size-of-the-pool)."
                     + " It applies only if Coordkit cannot read that number.");
 
     static final SettingTable IDS = new SettingTable("coordkit.ids.<tag>.");

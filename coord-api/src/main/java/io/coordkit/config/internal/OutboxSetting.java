@@ -21,7 +21,7 @@ public final class OutboxSetting {
     public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "30s", "10ms", "1d")
             .help("How long a delivery may take before it is interrupted and repeated. It doubles after each"
                     + " timeout, up to 8 times this value. For Kafka and futures, it"
-                    + " [first causes a warning](../guides/messages.md#acknowledging-later).");
+                    + " [first causes a warning](messages.md#open-futures).");
     public static final Setting<Duration> RETRY_FIRST =
             TABLE.duration("retry-first", "1s", "10ms", "1d").help("The wait after the first failed delivery");
     public static final Setting<Duration> RETRY_MAX =
@@ -30,7 +30,7 @@ public final class OutboxSetting {
             .byDefault(8)
             .help("The maximum number of concurrent calls of this process to one destination. If you set it,"
                     + " unacknowledged Kafka records and futures count too. Otherwise,"
-                    + " it [adapts to the pool and to calls that hang](../production/overload.md).");
+                    + " it [adapts to the pool and to calls that hang](../production/pools.md).");
     public static final Setting<Duration> INBOX_RETENTION =
             TABLE.duration("inbox-retention", "7d", "1s", "36500d").help("How long an inbox remembers an id");
     public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")

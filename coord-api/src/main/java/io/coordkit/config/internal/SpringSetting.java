@@ -9,7 +9,7 @@ public final class SpringSetting {
                     + " exception](../guides/testing.md#spring-boot).");
     public static final Setting<Integer> LOCKED_ORDER = TABLE.number("locked-order")
             .unset("after the access checks")
-            .help("The [place of the lock](../guides/spring-locks.md#other-annotations-on-the-method) among the"
+            .help("The [place of the lock](locks.md#locked-beside-other-annotations) among the"
                     + " advice of a method with `@Locked`. Advice with a lower order runs outside the lock.");
     public static final Setting<String> HTTP_SECRET = TABLE.text("http.secret")
             .unset("none: no route")

@@ -11,11 +11,11 @@ public final class TwoPhaseSetting {
             .help("How often each database is scanned for prepared branches that wait for a decision");
     public static final Setting<Boolean> ONE_PHASE = TABLE.flag("one-phase", false)
             .help("Whether a transaction that uses only one database commits there directly, [in one"
-                    + " phase](../guides/two-phase-commit.md#options)");
+                    + " phase](transactions.md#one-phase)");
     public static final Setting<Boolean> LAZY_BEGIN = TABLE.flag("lazy-begin", false)
             .help(
                     "Whether a transaction on PostgreSQL [begins with its first"
-                            + " statement](../guides/two-phase-commit.md#lazy-begin), which saves a round trip for each database");
+                            + " statement](transactions.md#lazy-begin), which saves a round trip for each database");
     public static final Setting<String> JDBC_URL = TABLE.text("databases.<name>.jdbc-url", "URI")
             .unset("required")
             .range("`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:h2:…`")

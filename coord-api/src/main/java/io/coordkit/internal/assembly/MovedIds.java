@@ -35,7 +35,7 @@ final class MovedIds {
         if (before > 1 && next(tag, settings.service().onlySettings()) < before) {
             throw new ConfigurationException("The ids of '" + tag + "' would repeat. The application's database has"
                     + " given out the ids up to " + (before - 1) + ", and " + ids.fullKey("store") + " names a store"
-                    + " that is not so far yet. See 'Changing the source of ids' in docs/guides/ids.md");
+                    + " that is not so far yet. See 'Changing the source of ids' in docs/reference/ids.md");
         }
     }
 

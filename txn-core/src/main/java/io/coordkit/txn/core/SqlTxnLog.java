@@ -91,7 +91,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
      *     to 32 connections at the same time, half of them for applications' local work. If the data source is a
      *     wrapper around a pool, local work is limited only by the size of that pool. With fewer connections, lengthy
      *     work can delay decisions. While a coordinator uses the log, the log keeps up to two spare connections of a
-     *     large pool; see {@code docs/production/databases.md}
+     *     large pool; see {@code docs/production/pools.md}
      * @throws ConfigurationException if the database could lose acknowledged commits (H2 without {@code WRITE_DELAY=0},
      *     or PostgreSQL with {@code synchronous_commit} off), is not supported, or refuses the tables
      * @throws BackendUnreachableException if the database does not answer

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class sets the system properties {@code nodelay}, {@code maxRspTime} and {@code maxIdleConnections} below
  * {@code sun.net.httpserver}, unless they are set already. They apply to all such servers of the JVM, and the JDK reads
  * them only once. If the application starts another such server earlier, set them on the command line.
- * {@code docs/reference/own-server.md} has their values and reasons.
+ * {@code docs/reference/opening.md} has their values and reasons.
  *
  * <p>Thread-safe.
  */

@@ -133,7 +133,7 @@ public final class SqlSagas {
         /**
          * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. By default, up to
          * 8 run. There may be fewer, because all parts of Coordkit share a limited number of the pool's connections;
-         * see {@code docs/production/overload.md}.
+         * see {@code docs/production/pools.md}.
          */
         public Builder threads(int count) {
             threads = Optional.of(SagaSetting.THREADS.check(count));

@@ -74,7 +74,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      * Returns a builder for a participant with a typed request and result. The participant has the name of its type.
      *
      * @param dataSource a pool, which the application and other parts may share; see {@code
-     *     docs/production/databases.md}
+     *     docs/production/pools.md}
      */
     public static <Q, R> GuardedParticipantBuilder<Q> on(
             DataSource dataSource, ParticipantType<Q, R> type, TccSteps<Q, R> steps) {

@@ -88,7 +88,7 @@ public final class GuardedParticipantBuilder<P> {
     /**
      * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
      * as busy. By default, up to 8 calls run. There may be fewer, because all parts of Coordkit share a limited number
-     * of the pool's connections; see {@code docs/production/overload.md}.
+     * of the pool's connections; see {@code docs/production/pools.md}.
      *
      * @param newThreads 1 or greater
      */

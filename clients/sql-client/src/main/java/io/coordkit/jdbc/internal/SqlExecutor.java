@@ -294,7 +294,7 @@ public final class SqlExecutor {
         }
         log.info(
                 "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while they"
-                        + " wait for Coordkit. See \"Connection pools\" in docs/production/databases.md",
+                        + " wait for Coordkit. See docs/production/pools.md",
                 database,
                 connections
                         .knownPool()

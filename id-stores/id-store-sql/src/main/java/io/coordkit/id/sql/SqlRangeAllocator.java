@@ -56,7 +56,7 @@ import javax.sql.DataSource;
  *
  * <p>Each statement commits by itself, never in a transaction of the caller. A call waits 10 s for an answer, unless
  * the data source sets another limit. If the pool is large enough, the allocator keeps one of its connections in
- * reserve until the allocator is closed; see {@code docs/production/databases.md}.
+ * reserve until the allocator is closed; see {@code docs/production/pools.md}.
  *
  * <p>Thread-safe. {@link #close} does not close the data source.
  */

@@ -39,7 +39,7 @@ import javax.sql.DataSource;
  * data source sets a limit of its own, that limit applies; keep it much shorter than the window.
  *
  * <p>The returned sources are thread-safe. They do not close the data source. If the pool is large enough, they keep
- * one of its connections in reserve until they are closed; see {@code docs/production/databases.md}.
+ * one of its connections in reserve until they are closed; see {@code docs/production/pools.md}.
  */
 public final class SqlWorkerLeases {
     static final String TABLE = "coordkit_worker_lease";

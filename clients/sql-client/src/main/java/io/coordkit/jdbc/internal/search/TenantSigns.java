@@ -11,7 +11,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Searches for signs that the spare connection cannot replace one that is prepared for the caller. Stateless. */
+/**
+ * Searches for signs that the spare connection cannot replace one that is prepared for the caller. Stateless.
+ *
+ * <p>If the caller has a connection, both must have the same URL, schema and role, and equal values in all session
+ * variables that the database reads. Otherwise no other schema may have tables, no router may lead the caller to another
+ * pool, and the database may read no session variable or role.
+ *
+ * <p>To find the variables that the database reads, the query searches the triggers and routines that the account can
+ * see. On PostgreSQL, it also searches policies, views and column defaults. On MySQL and MariaDB, an account without the
+ * right {@code TRIGGER} sees no triggers, so each user variable on the spare connection counts as read. MySQL shows
+ * these variables only to an account that may read {@code performance_schema.user_variables_by_thread}.
+ */
 final class TenantSigns {
     private TenantSigns() {}
 
