@@ -37,7 +37,7 @@ test-platforms: ## repeat the starter's tests with Spring Boot 3, the tests of v
 	scripts/run-tests coord-spring-boot3-starter coord-memory@newest coord-spring-boot-starter@newest
 	scripts/test-oldest-clients
 
-conformance: ## run all contracts on servers in containers, and write the tables of docs/contributors/conformance.md to target/conformance.md; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
+conformance: ## run all contracts on servers in containers, and write the results of all rules to target/conformance.md; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
 
 # With the optimizing compiler, a module needs about three times the processor time. So fewer modules run at once.

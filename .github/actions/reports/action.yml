@@ -19,4 +19,4 @@ runs:
         path: |
           **/target/*-reports/
           **/target/*.log
-          target/conformance.md
+          target/conformance*.md

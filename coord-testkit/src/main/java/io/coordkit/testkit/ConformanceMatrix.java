@@ -120,7 +120,7 @@ public final class ConformanceMatrix {
      * Compares the backends in this table with those in an earlier table, and adds each difference as a fault. This
      * finds tests that do not run any more, and new backends that the earlier document does not show.
      *
-     * @param earlier the document with the earlier table
+     * @param earlier a file with the earlier tables, or with only their headings and first rows
      */
     public void expectColumnsOf(Path earlier) throws IOException {
         Set<String> shown = new HashSet<>();
