@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks every id that several processes issue. */
+/**
+ * Checks every id that several processes issue. In {@code make soak}, they issue 10^9 ids, whose {@link IdBitmap} takes
+ * 125 MB, and are killed 1,000 times. {@code -Dcoordkit.soak.ids} and {@code -Dcoordkit.soak.kills} set other numbers.
+ */
 class IdsAmongProcessesTest {
     private static final int PROCESSES = TestSize.of(2, 4);
     private static final int THREADS = 8;

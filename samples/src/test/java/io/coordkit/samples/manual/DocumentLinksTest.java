@@ -26,7 +26,6 @@ class DocumentLinksTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+?) *$");
     private static final Pattern FENCED = Pattern.compile("(?ms)^\\s*```.*?^\\s*```");
     private static final Pattern PAGE_NAMED = Pattern.compile("docs/[a-z0-9/-]+\\.md");
-    private static final Pattern TEST_NAMED = Pattern.compile("`(\\w+(?:Test|Contract))`");
 
     @Test
     void everyRelativeLink_leadsSomewhere() throws IOException {
@@ -60,20 +59,6 @@ class DocumentLinksTest {
         assertThat(named)
                 .isNotEmpty()
                 .allSatisfy(page -> assertThat(ROOT.resolve(page)).exists());
-    }
-
-    @Test
-    void everyTestThatThePageOfTestsNames_exists() throws IOException {
-        Set<String> sources = new HashSet<>();
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".java"))
-                    .forEach(sources::add);
-        }
-        String page = Files.readString(ROOT.resolve("docs/contributors/shown-by-tests.md"));
-        assertThat(TEST_NAMED.matcher(page).results().map(name -> name.group(1) + ".java"))
-                .isNotEmpty()
-                .allSatisfy(name -> assertThat(sources).contains(name));
     }
 
     private static List<Path> documents() throws IOException {

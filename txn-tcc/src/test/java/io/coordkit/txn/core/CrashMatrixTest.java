@@ -36,6 +36,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A transaction of one to three branches is all or nothing in the end, wherever a process or machine dies. No
  * reservation stays open, and earlier answers hold. The log is on a disk that loses what was not forced.
+ *
+ * <p>The points are each call to a participant or to the log, and the moments before, during and after each write to
+ * the log's file. The test fails if no scenario reaches a point.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("slow")

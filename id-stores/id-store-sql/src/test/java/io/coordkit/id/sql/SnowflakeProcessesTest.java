@@ -38,7 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs Snowflake generators in separate processes on a real database, and pauses or kills them. Checks every id. */
+/**
+ * Runs Snowflake generators in separate processes on a real database, and pauses or kills them. Checks every id. In
+ * {@code make soak}, they issue 10^9 ids, and are killed 1,000 times. {@code -Dcoordkit.soak.ids} and
+ * {@code -Dcoordkit.soak.kills} set other numbers.
+ */
 class SnowflakeProcessesTest {
     private static final Duration WINDOW = Duration.ofSeconds(1);
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);

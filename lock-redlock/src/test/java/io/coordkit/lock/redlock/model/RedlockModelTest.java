@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Test;
  * Checks that the vote keeps its promises in every possible sequence of steps with three nodes and two clients. Also
  * checks for each rule that a promise breaks without it. Nodes are interchangeable in the traces: node 1 in one step
  * may be node 2 in the next.
+ *
+ * <p>Messages are lost, late, repeated or in the wrong order. A node loses its data at any moment. Clocks differ, and
+ * locks are renewed. For each violation, the test prints the shortest sequence of steps.
  */
 @Tag("slow")
 class RedlockModelTest {
