@@ -19,6 +19,9 @@ package io.coordkit;
  * <p>The hook begins before Coordkit borrows the step's connection, and before a Hibernate session opens. It ends after
  * the commit. So the hook may make your data source choose another schema, but never another database.
  *
+ * <p>With a hook, a cancel costs one more short transaction, and so does a compensation at a saga's participant. That
+ * transaction reads the stored request. If there is nothing to undo, the hook is not called.
+ *
  * <p>The hook runs again when a step is repeated, so it should have no other effects. Coordkit restores the MDC
  * afterwards. The hook itself must remove all other values that it has set. See {@code docs/guides/tenants.md}. Must be
  * thread-safe.

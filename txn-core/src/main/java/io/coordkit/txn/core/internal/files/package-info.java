@@ -5,6 +5,9 @@
  * checksum. Its first frame names the previous file, that file's valid length, and the oldest file that is still needed.
  * So a start notices if a file is missing or too short.
  *
+ * <p>A start ignores incomplete last frames, unless a later frame reports them as on disk. Complete last frames may not
+ * be on disk yet, so the start writes them to a new file before the log answers.
+ *
  * <p>The record that a transaction has finished is not forced to disk until a later write is. If a crash loses that
  * record, the coordinator sends the confirms or cancels again, which does no harm.
  */
