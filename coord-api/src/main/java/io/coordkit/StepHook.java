@@ -25,6 +25,10 @@ package io.coordkit;
  * <p>The hook runs again when a step is repeated, so it should have no other effects. Coordkit restores the MDC
  * afterwards. The hook itself must remove all other values that it has set. See {@code docs/guides/tenants.md}. Must be
  * thread-safe.
+ *
+ * <p>Without a hook, Coordkit looks for signs of tenants before it gives a spare connection to own writes: other
+ * schemas with tables, a routing data source, and triggers or policies that read a session variable. It misses a
+ * variable that only your own SQL reads, a trigger that its account cannot see, and a role that only limits rights.
  */
 @FunctionalInterface
 public interface StepHook {

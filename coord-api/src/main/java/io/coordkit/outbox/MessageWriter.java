@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes messages to an {@link Outbox}. Every outbox is a writer, and {@link Outbox#withHeaders} also returns one.
  * Thread-safe.
+ *
+ * <p>On MySQL and MariaDB, a rollback can delay keys that are new or were not used lately. Suppose that transaction B
+ * waits for A, which has the same new key, and A rolls back. Until B ends, a transaction with another new key may have
+ * to wait, and a third one with the same key can fail with a deadlock.
  */
 public interface MessageWriter {
 

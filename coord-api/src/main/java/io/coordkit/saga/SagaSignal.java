@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * SagaStep#signal}, and {@link Sagas#signal} sends it. The sender needs only this object, and no definition of the saga.
  * Immutable.
  *
+ * <p>A step that is already running does not wait for the transaction that sends a signal. The exception is a {@code
+ * SERIALIZABLE} transaction on MySQL or MariaDB, where the signal locks the rows that it reads.
+ *
  * @param <V> the type of the signal's value
  */
 public final class SagaSignal<V> {

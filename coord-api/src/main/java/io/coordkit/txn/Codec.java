@@ -15,6 +15,13 @@ import java.util.function.Function;
  *
  * <p>The module {@code coord-codecs} has codecs for protobuf and Jackson.
  *
+ * <p>A result that an operator enters is read strictly. The codecs for Jackson refuse an unknown, missing or repeated
+ * property at any depth, a value of another type, a value that reading would change, text after the JSON, {@code null},
+ * no text, and a byte order mark. Those for Protobuf refuse unknown and repeated fields, and zero bytes for a message
+ * that has fields. With the lite runtime, unknown fields and zero bytes pass. The codec for text refuses a blank text,
+ * a line break at the end, and a byte order mark. With your own codec, the bytes must stay the same when they are read
+ * and written again, except for their order and white space.
+ *
  * @param <T> the type of the objects
  */
 public interface Codec<T> extends PayloadReader<T> {

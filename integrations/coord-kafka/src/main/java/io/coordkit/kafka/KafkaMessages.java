@@ -23,6 +23,11 @@ import org.apache.kafka.clients.producer.Producer;
  * {@code coordkit.outbox.destinations.<name>}. Its value is {@code kafka://host:9092,host2:9092/topic}, or
  * {@code kafka:topic} for Spring Boot's Kafka settings. Either may end with {@code ?config=} and a properties file for
  * the producer. Thread-safe.
+ *
+ * <p>Records for an offline partition or a missing topic could fill the producer. So after the first timeout, or once
+ * 3,000 records wait in the producer, only one record at a time is sent there. The others fail at once, and are
+ * repeated later. Messages for healthy partitions can wait until that first timeout if a topic is missing or the buffer
+ * is full, and for a few seconds if thousands of keys wait.
  */
 public final class KafkaMessages {
     private KafkaMessages() {}

@@ -46,6 +46,9 @@ import io.etcd.jetcd.Client;
  *
  * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}.
  *
+ * <p>If the server's {@code --max-txn-ops} is below 128, etcd may refuse a transaction as too large. The client then
+ * sends smaller ones by itself.
+ *
  * <p>The returned clients are thread-safe.
  */
 public final class EtcdLocks {

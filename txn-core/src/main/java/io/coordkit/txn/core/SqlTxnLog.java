@@ -64,6 +64,9 @@ import org.slf4j.LoggerFactory;
  * outcome. If the database does not answer a statement within one minute, the call fails. A limit that the data source
  * sets itself has priority.
  *
+ * <p>If the database's encoding lacks a character of an abort's reason, that reason is stored with {@code ?} in place
+ * of each character outside ASCII.
+ *
  * <p>Thread-safe. Does not close the data source.
  */
 public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {

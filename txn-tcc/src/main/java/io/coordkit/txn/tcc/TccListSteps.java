@@ -10,6 +10,9 @@ import java.sql.SQLException;
  * {@link #onConfirm}. Both methods must have the same effect. No lists are formed if the application has a
  * {@link io.coordkit.StepHook}, because a list would mix tenants.
  *
+ * <p>If an action of Jdbi's {@code afterCommit} throws, Jdbi skips the later actions of the same handle. So if each
+ * order of a list registers an action, give each its own handle: {@code list.handle().getJdbi().useHandle(...)}.
+ *
  * @param <Q> the type of the request
  * @param <R> the type of the try's result; {@code Void} if there is none
  */
