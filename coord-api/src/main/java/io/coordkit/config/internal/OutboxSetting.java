@@ -17,11 +17,12 @@ public final class OutboxSetting {
     public static final Setting<Duration> POLL_INTERVAL = TABLE.duration("poll-interval", "500ms", "10ms", "1d")
             .help("How often this process looks for the messages of each destination");
     public static final Setting<Duration> LEASE = TABLE.duration("lease", "30s", "1s", "1d")
-            .help("How long the messages that a dead process has claimed wait");
+            .help("If a process dies: how long its claimed messages wait until other processes deliver them");
     public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "30s", "10ms", "1d")
             .help("How long a delivery may take before it is interrupted and repeated. It doubles after each"
-                    + " timeout, up to 8 times this value. For Kafka and futures, it"
-                    + " [first causes a warning](messages.md#open-futures).");
+                    + " timeout, up to 8 times this value. For Kafka and"
+                    + " [futures](messages.md#open-futures), the end of this time at first only"
+                    + " causes a warning.");
     public static final Setting<Duration> RETRY_FIRST =
             TABLE.duration("retry-first", "1s", "10ms", "1d").help("The wait after the first failed delivery");
     public static final Setting<Duration> RETRY_MAX =
@@ -30,11 +31,11 @@ public final class OutboxSetting {
             .byDefault(8)
             .help("The maximum number of concurrent calls of this process to one destination. If you set it,"
                     + " unacknowledged Kafka records and futures count too. Otherwise,"
-                    + " it [adapts to the pool and to calls that hang](../production/pools.md).");
+                    + " the limit [adapts to the pool and to calls that hang](../production/pools.md).");
     public static final Setting<Duration> INBOX_RETENTION =
             TABLE.duration("inbox-retention", "7d", "1s", "36500d").help("How long an inbox remembers an id");
     public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")
-            .unset("`refuse`, but only a warning on tables of the first four releases")
+            .unset("`refuse`, with [one exception](../production/upgrades.md#names-of-services)")
             .range("`share`, `refuse`")
             .help("What this process does if a [service with another name](../production/service-names.md) has the"
                     + " same destination on these tables");

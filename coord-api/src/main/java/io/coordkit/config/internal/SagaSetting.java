@@ -22,8 +22,8 @@ public final class SagaSetting {
             .help("How long a remote step waits for its participant before the call is repeated. It doubles"
                     + " after each timeout, up to 8 times this value.");
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "7d", "1s", "3650d")
-            .help("How long a finished saga stays stored, and its id taken. The shortest retention of all"
-                    + " processes applies.");
+            .help("How long a finished saga stays stored. Its id cannot be used for a new saga during this time. The"
+                    + " shortest retention of all processes applies.");
     public static final Setting<Duration> RETRY_FIRST =
             TABLE.duration("retry-first", "100ms", "1ms", "1h").help("The wait after the first failed call");
     public static final Setting<Duration> RETRY_MAX = TABLE.duration("retry-max", "1m", "1ms", "1h")
@@ -35,13 +35,13 @@ public final class SagaSetting {
     public static final Setting<Integer> THREADS = TABLE.number("threads", 1, 1_000)
             .byDefault(8)
             .help("How many local steps this process runs at once, each with a connection. Unless you set it,"
-                    + " they share the [budget of the pool](../production/pools.md#the-budget).");
+                    + " the steps share the [budget of the pool](../production/pools.md#the-budget).");
     public static final Setting<Integer> PERMITS = TABLE.number("permits", 1, 1_000)
             .byDefault(16)
-            .help("The maximum number of concurrent calls of this process to one participant, and of one outside"
-                    + " step. The default grows while calls hang.");
+            .help("The maximum number of concurrent calls of this process to one participant. Each outside step"
+                    + " has the same limit. Unless you set it, the limit grows while calls hang.");
     public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")
-            .unset("`refuse`, but only a warning on tables of the first four releases")
+            .unset("`refuse`, with [one exception](../production/upgrades.md#names-of-services)")
             .range("`share`, `refuse`")
             .help("What this process does if a [service with another name](../production/service-names.md) has the"
                     + " same saga on these tables");

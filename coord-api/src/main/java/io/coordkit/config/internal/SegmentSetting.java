@@ -33,7 +33,7 @@ public final class SegmentSetting {
             .help("With `daily-digits`: the time zone in which a new day begins");
     public static final Setting<Integer> STEP = TABLE.number("step", 1, 1_000_000_000)
             .byDefault(1_000)
-            .unset("; with `daily-digits`, a thousandth of a day")
+            .unset("; with `daily-digits`, a thousandth of a day's ids")
             .help("The smallest number of ids to fetch at once. Once the tag has a row in a database, its column"
                     + " `step` applies instead.");
     public static final Setting<String> TABLE_KIND = TABLE.text("table", "name")
@@ -51,7 +51,7 @@ public final class SegmentSetting {
                     + " `schema` and `key-prefix`.");
     public static final Setting<Long> RESERVE = TABLE.largeNumber("reserve", 1, 1_000_000_000_000L)
             .byDefault(1_000_000)
-            .unset("; with `daily-digits`, a thousandth of a day")
+            .unset("; with `daily-digits`, a thousandth of a day's ids")
             .range("`step` to 1,000,000,000,000")
             .help("Redis: how many ids are reserved in the `floor` store at once. A restart of Redis leaves at"
                     + " most this many ids unused.");

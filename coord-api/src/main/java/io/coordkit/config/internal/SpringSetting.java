@@ -9,8 +9,9 @@ public final class SpringSetting {
                     + " exception](../guides/testing.md#spring-boot).");
     public static final Setting<Integer> LOCKED_ORDER = TABLE.number("locked-order")
             .unset("after the access checks")
-            .help("The [place of the lock](locks.md#locked-beside-other-annotations) among the"
-                    + " advice of a method with `@Locked`. Advice with a lower order runs outside the lock.");
+            .help("Spring's order for `@Locked`, if a method also has"
+                    + " [other annotations](locks.md#locked-beside-other-annotations). An annotation"
+                    + " with a lower order takes effect outside the lock.");
     public static final Setting<String> HTTP_SECRET = TABLE.text("http.secret")
             .unset("none: no route")
             .range("16 to 256 printable ASCII characters without spaces")

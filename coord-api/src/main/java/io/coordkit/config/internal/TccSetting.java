@@ -14,7 +14,8 @@ public final class TccSetting {
     public static final Setting<String> JDBC_URL = TABLE.text("jdbc-url", "URI").help("Another name for `log`");
     public static final Setting<String> HOME = TABLE.identifier("home")
             .byDefault("default")
-            .help("The name of the log, under which participants ask for outcomes");
+            .help("The name of the log. Participants use it to ask for outcomes. If `coordkit.name` is set, that is the"
+                    + " name of the log.");
     public static final Setting<String> NAME = TABLE.identifier("name")
             .unset("random")
             .help("A name that no other running coordinator has. After a restart with the same name, the"

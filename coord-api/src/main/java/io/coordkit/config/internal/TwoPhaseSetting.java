@@ -13,9 +13,8 @@ public final class TwoPhaseSetting {
             .help("Whether a transaction that uses only one database commits there directly, [in one"
                     + " phase](transactions.md#one-phase)");
     public static final Setting<Boolean> LAZY_BEGIN = TABLE.flag("lazy-begin", false)
-            .help(
-                    "Whether a transaction on PostgreSQL [begins with its first"
-                            + " statement](transactions.md#lazy-begin), which saves a round trip for each database");
+            .help("Whether a transaction on PostgreSQL [begins with its first"
+                    + " statement](transactions.md#lazy-begin), which saves a round trip for each database");
     public static final Setting<String> JDBC_URL = TABLE.text("databases.<name>.jdbc-url", "URI")
             .unset("required")
             .range("`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:h2:…`")
