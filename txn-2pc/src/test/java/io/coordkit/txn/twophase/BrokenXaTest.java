@@ -9,7 +9,6 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.engine.discovery.MethodSelector;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
@@ -88,12 +90,18 @@ class BrokenXaTest {
     }
 
     private static Stream<MethodSelector> rules(Set<String> rules, Class<?> type) {
-        List<String> methods = Arrays.stream(TwoPhaseContract.class.getDeclaredMethods())
+        List<String> methods = testsOf(TwoPhaseContract.class)
                 .map(Method::getName)
                 .filter(name -> rules.contains(rule(name)))
                 .toList();
         assertThat(methods.stream().map(BrokenXaTest::rule)).hasSameElementsAs(rules);
         return methods.stream().map(name -> selectMethod(type, name));
+    }
+
+    /** The test methods of a contract, with those that it inherits. */
+    static Stream<Method> testsOf(Class<?> contract) {
+        return AnnotationSupport.findAnnotatedMethods(contract, Testable.class, HierarchyTraversalMode.TOP_DOWN)
+                .stream();
     }
 
     private static String rule(String method) {

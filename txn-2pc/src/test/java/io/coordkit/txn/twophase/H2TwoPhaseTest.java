@@ -160,6 +160,6 @@ class H2TwoPhaseTest extends TwoPhaseContract {
     }
 
     private static long numberOf(Statements sql) throws SQLException {
-        return TwoPhaseContract.number(sql.connection());
+        return TwoPhaseFixture.number(sql.connection());
     }
 }

@@ -494,7 +494,7 @@ public class MistakesTest {
                         Stream.of(BrokenXaTest.Fault.values()).flatMap(fault -> fault.rules().stream()))
                 .collect(Collectors.toSet());
         assertThat(Stream.of(TwoPhaseContract.class, XaParticipantContract.class)
-                        .flatMap(cases -> Stream.of(cases.getDeclaredMethods()))
+                        .flatMap(BrokenXaTest::testsOf)
                         .filter(method -> method.isAnnotationPresent(Test.class))
                         .map(method -> rule(method.getName())))
                 .isNotEmpty()
@@ -551,7 +551,7 @@ public class MistakesTest {
     private static Stream<MethodSelector> selected(
             MutantLoader loader, Class<?> test, Class<?> cases, Set<String> rules) throws ClassNotFoundException {
         Class<?> loaded = loader.loadClass(test.getName());
-        return Arrays.stream(loader.loadClass(cases.getName()).getDeclaredMethods())
+        return BrokenXaTest.testsOf(loader.loadClass(cases.getName()))
                 .filter(method -> rules.contains(rule(method.getName())))
                 .map(method -> selectMethod(loaded, method));
     }

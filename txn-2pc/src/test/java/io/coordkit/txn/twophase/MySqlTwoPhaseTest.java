@@ -101,10 +101,4 @@ class MySqlTwoPhaseTest extends TwoPhaseContract {
         assertThat(xa.prepare(xid)).isEqualTo(XAResource.XA_OK);
         return xid;
     }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
 }
