@@ -717,6 +717,7 @@
         </property>
       </activation>
       <modules>
+        <module>product-tests</module>
         <module>compatibility</module>
         <module>compatibility/other-libraries</module>
         <module>benchmarks</module>

@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.compatibility.Backlogs.Command;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;

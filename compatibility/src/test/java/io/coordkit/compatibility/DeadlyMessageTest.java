@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;

@@ -1,5 +1,6 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.Patiently;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -19,7 +20,7 @@ final class Effects {
     }
 
     static void createTable(DataSource database) throws SQLException {
-        Shop.execute(
+        Database.execute(
                 database,
                 "CREATE TABLE effects (id VARCHAR(99) PRIMARY KEY, subject VARCHAR(40), place INT, what VARCHAR(99))");
     }

@@ -8,6 +8,7 @@ import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.id.spi.WorkerRecords;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;

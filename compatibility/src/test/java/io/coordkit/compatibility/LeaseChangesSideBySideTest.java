@@ -21,6 +21,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.Mutex;
+import io.coordkit.product.fixtures.LockStore;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import java.io.IOException;

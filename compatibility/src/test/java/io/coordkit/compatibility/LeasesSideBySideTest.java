@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.Servers;
 import java.nio.file.Files;

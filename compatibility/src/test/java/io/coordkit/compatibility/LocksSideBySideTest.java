@@ -1,5 +1,7 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.product.fixtures.Database;
+import io.coordkit.product.fixtures.LockStore;
 import io.coordkit.testkit.lock.LockProcessesContract;
 import io.coordkit.testkit.server.Servers;
 import java.io.File;

@@ -1,5 +1,6 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.product.fixtures.Database;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.lock.sql.SqlLocks;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -83,7 +84,7 @@ class MigrationToolsTest {
         tool.migrate(kind, database, own, ALL);
         tool.migrate(kind, database, own, List.of("txn/saga")); // a part can also be removed
 
-        Shop.execute(database, "INSERT INTO own_second SELECT id FROM own_first");
+        Database.execute(database, "INSERT INTO own_second SELECT id FROM own_first");
         Map<String, Table> tables = tables(database);
         assertThat(tables).isEqualTo(tables(started(kind.create())));
         assertThat(tables.keySet())
@@ -136,8 +137,8 @@ class MigrationToolsTest {
     void olderTablesOfXaParticipants_getTheirColumns(MigrationTool tool, Database kind) throws Exception {
         DataSource database = started(kind.create());
         Map<String, Table> complete = tables(database);
-        Shop.execute(database, "ALTER TABLE coordkit_xa_guard DROP COLUMN qualifier");
-        Shop.execute(database, "ALTER TABLE coordkit_xa_three_phase DROP COLUMN sent_name");
+        Database.execute(database, "ALTER TABLE coordkit_xa_guard DROP COLUMN qualifier");
+        Database.execute(database, "ALTER TABLE coordkit_xa_three_phase DROP COLUMN sent_name");
 
         tool.migrate(kind, database, own, List.of("txn/twophase"));
 
@@ -154,7 +155,7 @@ class MigrationToolsTest {
     @CsvSource({"LIQUIBASE, MARIADB", "FLYWAY, POSTGRESQL", "LIQUIBASE, POSTGRESQL"})
     void scriptBehindAnOpenTransaction_givesUp_andSucceedsLater(MigrationTool tool, Database kind) throws Exception {
         DataSource database = started(kind.create());
-        Shop.execute(database, "ALTER TABLE coordkit_outbox DROP COLUMN headers");
+        Database.execute(database, "ALTER TABLE coordkit_outbox DROP COLUMN headers");
         if (database instanceof MysqlDataSource mySql) {
             mySql.setURL(mySql.getURL() + "&" + parametersInTheManual(tool));
         }
@@ -175,7 +176,7 @@ class MigrationToolsTest {
         }
         tool.repair(kind, database, own, outbox);
         tool.migrate(kind, database, own, outbox);
-        Shop.execute(database, "UPDATE coordkit_outbox SET headers = NULL");
+        Database.execute(database, "UPDATE coordkit_outbox SET headers = NULL");
     }
 
     private static String parametersInTheManual(MigrationTool tool) throws IOException {

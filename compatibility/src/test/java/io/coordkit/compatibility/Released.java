@@ -1,5 +1,6 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.TestSize;
 import java.io.File;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import static io.coordkit.compatibility.ShopCommands.MAX_WAIT;
 
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.ConfigurationException;
 import io.coordkit.compatibility.ShopCommands.Command;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
@@ -189,7 +190,7 @@ class ResultsSideBySideTest {
         }
 
         String message = String.valueOf(failure.getMessage());
-        Shop.execute(owner, message.substring(message.lastIndexOf("ALTER TABLE")));
+        Database.execute(owner, message.substring(message.lastIndexOf("ALTER TABLE")));
         BranchEndpoint current = currentParticipant(account);
         assertThat(tryForResult(current, "new").result()).contains(payload("number of new"));
         deliver(current, "open", CANCEL);
@@ -199,9 +200,9 @@ class ResultsSideBySideTest {
     private DataSource accountWithoutAlter(Database kind, DataSource owner, String url) throws SQLException {
         boolean onPostgreSql = kind == Database.POSTGRESQL;
         String user = "clerk_" + UUID.randomUUID().toString().substring(0, 8);
-        Shop.execute(
+        Database.execute(
                 owner, "CREATE USER " + user + (onPostgreSql ? " PASSWORD" : " IDENTIFIED BY") + " 'of-the-clerk'");
-        Shop.execute(
+        Database.execute(
                 owner,
                 "GRANT SELECT, INSERT, UPDATE, DELETE ON " + (onPostgreSql ? "ALL TABLES IN SCHEMA public" : "*")
                         + " TO " + user);

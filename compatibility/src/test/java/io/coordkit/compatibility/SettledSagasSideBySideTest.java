@@ -3,6 +3,7 @@ package io.coordkit.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
@@ -44,7 +45,7 @@ class SettledSagasSideBySideTest {
                 }
             }
             // A count that changes no call must not keep the released process from its work.
-            Shop.execute(database, "UPDATE coordkit_saga SET steps = 'charge:OPd1:' WHERE id = 'retried'");
+            Database.execute(database, "UPDATE coordkit_saga SET steps = 'charge:OPd1:' WHERE id = 'retried'");
             try (Sagas current = Application.open(database);
                     ChildJvm released = ChildJvm.startOn(
                             Released.classPath(Released.THIRD), Application.class, folder.resolve("output"), url)) {

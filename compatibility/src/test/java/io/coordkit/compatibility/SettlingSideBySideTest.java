@@ -3,6 +3,7 @@ package io.coordkit.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
@@ -40,7 +41,7 @@ class SettlingSideBySideTest {
                 admin.retry("retried/1", show.apply("retried").revision(), "ada", "it is up");
                 CardProcess.send(failing, "renewed", Operation.CONFIRM); // writes the row again
                 // The released purge, as if the retention were over.
-                Shop.execute(
+                Database.execute(
                         pool,
                         "DELETE FROM coordkit_tcc_outside WHERE gid <> 'ended' AND state <> 1 AND updated_ms < 9e15");
 

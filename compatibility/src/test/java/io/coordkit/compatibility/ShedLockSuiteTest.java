@@ -9,6 +9,8 @@ import io.coordkit.lock.LockStatus;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.product.fixtures.Database;
+import io.coordkit.product.fixtures.LockStore;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;

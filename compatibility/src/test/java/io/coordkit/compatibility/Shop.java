@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlWorkerLeases;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -91,8 +92,9 @@ final class Shop {
     }
 
     static void fill(DataSource stock) throws SQLException {
-        execute(stock, "CREATE TABLE stock (available INT NOT NULL, reserved INT NOT NULL, sold INT NOT NULL)");
-        execute(stock, "INSERT INTO stock VALUES (" + PIECES + ", 0, 0)");
+        Database.execute(
+                stock, "CREATE TABLE stock (available INT NOT NULL, reserved INT NOT NULL, sold INT NOT NULL)");
+        Database.execute(stock, "INSERT INTO stock VALUES (" + PIECES + ", 0, 0)");
     }
 
     private static void run(Tcc tcc, String gid, String... participants) {
@@ -144,13 +146,6 @@ final class Shop {
                 (db, call, payload) -> db.execute("UPDATE stock SET reserved = reserved - 1, sold = sold + 1"),
                 (db, call, payload) ->
                         db.execute("UPDATE stock SET reserved = reserved - 1, available = available + 1"));
-    }
-
-    static void execute(DataSource database, String sql) throws SQLException {
-        try (Connection connection = database.getConnection();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
     }
 
     static int number(DataSource database, String column) throws SQLException {

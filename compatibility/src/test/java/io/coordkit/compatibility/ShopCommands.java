@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.config.Settings;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.grpc.Access;

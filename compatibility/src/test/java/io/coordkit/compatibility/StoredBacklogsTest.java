@@ -1,5 +1,6 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.product.fixtures.Database;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;

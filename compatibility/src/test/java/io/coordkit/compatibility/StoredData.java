@@ -11,6 +11,7 @@ import io.coordkit.lock.redis.RedisFence;
 import io.coordkit.lock.redis.RedisLocks;
 import io.coordkit.lock.sql.SqlLocks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.EtcdServer;
@@ -102,10 +103,10 @@ final class StoredData {
     private static void sqlLocks() throws Exception {
         for (Database kind : Database.values()) {
             DataSource database = kind.create();
-            Shop.execute(
+            Database.execute(
                     database,
                     "CREATE TABLE shelf (name VARCHAR(20) PRIMARY KEY, fence_era INT NOT NULL, fence_token BIGINT NOT NULL)");
-            Shop.execute(database, "INSERT INTO shelf VALUES ('" + Shelf.GUARDED + "', 0, 0)");
+            Database.execute(database, "INSERT INTO shelf VALUES ('" + Shelf.GUARDED + "', 0, 0)");
             String taken = Shelf.take(
                     SqlLocks.using(database, Shelf.OPTIONS, CoordObserver.NONE),
                     fenceIn(database),

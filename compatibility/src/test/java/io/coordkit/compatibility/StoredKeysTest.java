@@ -18,6 +18,7 @@ import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.lock.redis.RedisFence;
 import io.coordkit.lock.redis.RedisLocks;
 import io.coordkit.lock.sql.SqlLocks;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
@@ -111,7 +112,7 @@ class StoredKeysTest {
     }
 
     private static void expireAt(DataSource database, Instant end) throws SQLException {
-        Shop.execute(database, "UPDATE coordkit_lock SET expires_at = " + end.toEpochMilli());
+        Database.execute(database, "UPDATE coordkit_lock SET expires_at = " + end.toEpochMilli());
     }
 
     private static void assertContinues(

@@ -6,6 +6,7 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlWorkerLeases;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.TxnLog;

@@ -7,6 +7,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.product.fixtures.Database;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,7 +25,7 @@ class TableChangesTest {
 
     private static DataSource withOldTable(Database kind) throws SQLException {
         DataSource database = kind.create();
-        Shop.execute(database, "CREATE TABLE parcel (id INT PRIMARY KEY)");
+        Database.execute(database, "CREATE TABLE parcel (id INT PRIMARY KEY)");
         return database;
     }
 
@@ -49,7 +50,7 @@ class TableChangesTest {
     private static void runSqlOf(TableState table, DataSource database) throws SQLException {
         for (String statement :
                 table.remedy().orElseThrow().replaceFirst(".*: ", "").split("; ", -1)) {
-            Shop.execute(database, statement);
+            Database.execute(database, statement);
         }
     }
 
@@ -69,7 +70,7 @@ class TableChangesTest {
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
     void filledTable_getsTheColumn_butTheIndexOnlyFromItsScript(Database kind, @TempDir Path own) throws Exception {
         DataSource database = withOldTable(kind);
-        Shop.execute(database, "INSERT INTO parcel VALUES (1)");
+        Database.execute(database, "INSERT INTO parcel VALUES (1)");
 
         TableState parcels = open(database, "parcel");
 
@@ -112,9 +113,9 @@ class TableChangesTest {
     void accountWithoutRights_starts_andNewFeaturesAreRefusedWithTheScript() throws SQLException {
         DataSource database = withOldTable(Database.POSTGRESQL);
         String user = "clerk_" + Long.toHexString(System.nanoTime());
-        Shop.execute(database, "CREATE USER " + user + " PASSWORD 'test'");
-        Shop.execute(database, "GRANT SELECT, INSERT, UPDATE, DELETE ON parcel TO " + user);
-        Shop.execute(database, "REVOKE CREATE ON SCHEMA public FROM PUBLIC");
+        Database.execute(database, "CREATE USER " + user + " PASSWORD 'test'");
+        Database.execute(database, "GRANT SELECT, INSERT, UPDATE, DELETE ON parcel TO " + user);
+        Database.execute(database, "REVOKE CREATE ON SCHEMA public FROM PUBLIC");
         try (Connection limited = database.getConnection(user, "test")) {
             assertThat(open(limited, "parcel").lack("weight").orElseThrow()).contains(SCRIPT);
             TableState missing = open(limited, "parcel_label");

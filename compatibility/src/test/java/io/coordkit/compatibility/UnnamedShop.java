@@ -1,11 +1,12 @@
 package io.coordkit.compatibility;
 
-import static io.coordkit.compatibility.Bookshop.PATIENCE;
-import static io.coordkit.compatibility.Bookshop.STOCK;
+import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.STOCK;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
+import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;

@@ -1,5 +1,0 @@
-/** Two instances of a service with all parts run under load, while faults come and go. */
-@NullMarked
-package io.coordkit.compatibility.recovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package io.coordkit.product.kit;
+
+import static io.coordkit.product.fixtures.Bookshop.PACKER;
+import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.STOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.lock.Hold;
+import io.coordkit.product.fixtures.Bookshop;
+import io.coordkit.product.fixtures.Database;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.tcc.TccSteps;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@link CoordkitSetup#locking}. */
+class OneObjectLockingTest {
+    private final Bookshop db = new Bookshop(Database.H2);
+
+    @AfterEach
+    void closeDatabase() {
+        db.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTry_holdsTheKitsLock_andIsRefusedWhileThatIsBusy(boolean inAnotherStore) throws Exception {
+        TccSteps<String, String> steps = TccSteps.of(
+                (step, book) -> Bookshop.note(
+                        step.connection(),
+                        Long.toString(step.hold("book:" + book).token())),
+                (step, book, token) -> {},
+                (step, book, token) -> {});
+        CoordkitSetup setup = Coordkit.on(db.pool)
+                .locking(STOCK, Duration.ZERO, book -> List.of("book:" + book))
+                .participant(STOCK, steps);
+        if (inAnotherStore) {
+            setup.set("coordkit.locks.uri", "memory:" + UUID.randomUUID());
+        }
+        try (Coordkit kit = setup.open()) {
+            String token = order(kit, "order-1").orElseThrow();
+            try (Hold later = kit.locks().mutex("book:atlas").acquire(PATIENCE)) {
+                assertThat(later.token()).isGreaterThan(Long.parseLong(token));
+                assertThatThrownBy(order(kit, "order-2")::orElseThrow).hasMessageContainingAll("busy", "book:atlas");
+            }
+            assertThat(db.effects()).containsExactly(token);
+        }
+    }
+
+    private static Outcome<String> order(Coordkit kit, String gid) throws InterruptedException {
+        return kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> tx.call(STOCK, "atlas"));
+    }
+
+    @Test
+    void locksThatNoTryWouldHold_areRefused_beforeAnythingOpens() {
+        assertRefused(locking(STOCK), "no TCC participant");
+        assertRefused(locking(PACKER).participant(PACKER, Bookshop.packer()), "no TCC participant");
+        assertRefused(
+                locking(ParticipantType.of("stock", Codec.bytes())).participant(STOCK, Bookshop.stock()),
+                "different types");
+        assertThatThrownBy(() -> locking(STOCK).locking(STOCK, PATIENCE, List::of))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("declared twice");
+        assertThat(db.tablesOfCoordkit()).isEmpty();
+    }
+
+    private CoordkitSetup locking(ParticipantType<?, ?> type) {
+        return Coordkit.on(db.pool).locking(type, PATIENCE, request -> List.of("all"));
+    }
+
+    private static void assertRefused(CoordkitSetup setup, String words) {
+        assertThatThrownBy(setup::open)
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(words);
+    }
+}

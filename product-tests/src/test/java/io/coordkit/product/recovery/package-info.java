@@ -1,0 +1,5 @@
+/** Two instances of a service with all parts run under load, while faults come and go. */
+@NullMarked
+package io.coordkit.product.recovery;
+
+import org.jspecify.annotations.NullMarked;

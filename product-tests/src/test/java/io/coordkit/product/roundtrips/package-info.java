@@ -1,0 +1,5 @@
+/** Counts the requests that the parts send to their stores. */
+@NullMarked
+package io.coordkit.product.roundtrips;
+
+import org.jspecify.annotations.NullMarked;

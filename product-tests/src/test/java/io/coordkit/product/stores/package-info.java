@@ -1,0 +1,5 @@
+/** Tests of all parts with the accounts and the isolation levels of their stores. */
+@NullMarked
+package io.coordkit.product.stores;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests that all parts treat the application's code and its failures alike. */
+@NullMarked
+package io.coordkit.product.usercode;
+
+import org.jspecify.annotations.NullMarked;
