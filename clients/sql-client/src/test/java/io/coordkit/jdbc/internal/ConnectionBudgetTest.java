@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of the budget, on a real pool. {@code OneBudgetTest} checks that all parts of a kit use it. */
+/** The rules of the budget, on a real pool. In product-tests, {@code OneBudgetTest} checks that all parts use it. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ConnectionBudgetTest {

@@ -1,4 +1,4 @@
-package io.coordkit.postgresql;
+package io.coordkit.product.pool;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;

@@ -1,4 +1,4 @@
-package io.coordkit.postgresql;
+package io.coordkit.product.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,13 +1,13 @@
-package io.coordkit.postgresql;
+package io.coordkit.product.pool;
 
-import static io.coordkit.postgresql.PooledShop.NOTE;
-import static io.coordkit.postgresql.PooledShop.PATIENCE;
-import static io.coordkit.postgresql.PooledShop.STOCK;
-import static io.coordkit.postgresql.PooledShop.TAKE;
-import static io.coordkit.postgresql.PooledShop.WALLET;
-import static io.coordkit.postgresql.PooledShop.execute;
-import static io.coordkit.postgresql.PooledShop.order;
-import static io.coordkit.postgresql.PooledShop.trying;
+import static io.coordkit.product.pool.PooledShop.NOTE;
+import static io.coordkit.product.pool.PooledShop.PATIENCE;
+import static io.coordkit.product.pool.PooledShop.STOCK;
+import static io.coordkit.product.pool.PooledShop.TAKE;
+import static io.coordkit.product.pool.PooledShop.WALLET;
+import static io.coordkit.product.pool.PooledShop.execute;
+import static io.coordkit.product.pool.PooledShop.order;
+import static io.coordkit.product.pool.PooledShop.trying;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -19,7 +19,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.outbox.internal.ServedDestinations;
-import io.coordkit.postgresql.PooledShop.Access;
+import io.coordkit.product.pool.PooledShop.Access;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
