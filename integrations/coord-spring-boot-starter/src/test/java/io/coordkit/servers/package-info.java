@@ -1,4 +1,4 @@
-/** Tests of all parts together on unusual servers and pools. They use no Spring, but only this module has all parts. */
+/** Tests of all parts together on unusual servers and pools. */
 @NullMarked
 package io.coordkit.servers;
 

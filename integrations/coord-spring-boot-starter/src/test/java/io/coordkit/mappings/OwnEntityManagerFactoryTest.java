@@ -1,25 +1,19 @@
 package io.coordkit.mappings;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.hibernate.GeneratedId;
-import io.coordkit.hibernate.HibernateIds;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.spring.CoordkitAutoConfiguration;
 import io.coordkit.spring.HibernateIdsAutoConfiguration;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
-import jakarta.persistence.MappedSuperclass;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.hibernate.SessionFactory;
-import org.hibernate.cfg.Configuration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,46 +23,22 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
-/** The annotation without Spring, and with an entity manager factory that the application defines. */
-class GeneratedIdTest {
+/** {@link GeneratedId} with an entity manager factory that the application defines. */
+class OwnEntityManagerFactoryTest {
     private final Coordkit kit = Coordkit.open(
             CoordkitConfig.fromMap(Map.of("coordkit.ids.parcel.type", "snowflake", "coordkit.ids.parcel.worker", "1")));
 
-    @MappedSuperclass
-    static class Numbered<T> {
+    @Entity(name = "parcel")
+    static class Parcel {
         @Id
         @GeneratedId("parcel")
         @Nullable
-        T id;
-    }
-
-    @Entity(name = "parcel")
-    static class Parcel extends Numbered<Long> {}
-
-    @Entity(name = "small")
-    static class Small {
-        @Id
-        @GeneratedId("parcel")
-        int id;
+        Long id;
     }
 
     @AfterEach
     void close() {
         kit.close();
-    }
-
-    private static Map<String, Object> withDatabase(Map<String, Object> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.put("jakarta.persistence.jdbc.url", "jdbc:h2:mem:" + UUID.randomUUID());
-        all.put("hibernate.hbm2ddl.auto", "create-only");
-        return all;
-    }
-
-    static SessionFactory hibernate(Map<String, Object> settings, Class<?>... entities) {
-        Configuration configuration = new Configuration();
-        List.of(entities).forEach(configuration::addAnnotatedClass);
-        configuration.getProperties().putAll(withDatabase(settings));
-        return configuration.buildSessionFactory();
     }
 
     private static ApplicationContextRunner spring() {
@@ -78,7 +48,11 @@ class GeneratedIdTest {
                     LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
                     factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
                     factory.setManagedTypes(PersistenceManagedTypes.of(Parcel.class.getName()));
-                    factory.setJpaPropertyMap(withDatabase(Map.of()));
+                    factory.setJpaPropertyMap(Map.of(
+                            "jakarta.persistence.jdbc.url",
+                            "jdbc:h2:mem:" + UUID.randomUUID(),
+                            "hibernate.hbm2ddl.auto",
+                            "create-only"));
                     return factory;
                 });
     }
@@ -88,23 +62,6 @@ class GeneratedIdTest {
         Parcel parcel = new Parcel();
         factory.unwrap(SessionFactory.class).inTransaction(session -> session.persist(parcel));
         assertThat(parcel.id).isStrictlyBetween(before, kit.ids("parcel").next());
-    }
-
-    @Test
-    void withoutSpring_theSettingsBringTheGenerators() {
-        try (SessionFactory sessions = hibernate(HibernateIds.settings(kit::ids), Parcel.class)) {
-            assertParcelGetsAnId(sessions);
-        }
-    }
-
-    @Test
-    void mistakes_stopTheStart() {
-        assertThatThrownBy(() -> hibernate(Map.of(), Parcel.class))
-                .hasStackTraceContaining("Numbered.id has no generators. Add HibernateIds.settings");
-        assertThatThrownBy(() -> hibernate(HibernateIds.settings(Map.<String, IdGenerator>of()::get), Parcel.class))
-                .hasStackTraceContaining("no generator for the tag 'parcel'");
-        assertThatThrownBy(() -> hibernate(HibernateIds.settings(kit::ids), Small.class))
-                .hasStackTraceContaining("Small.id needs the type Long or long");
     }
 
     @Test

@@ -1,14 +1,12 @@
-package io.coordkit.mappings;
+package io.coordkit.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
-import io.coordkit.hibernate.GeneratedId;
-import io.coordkit.hibernate.HibernateIds;
-import io.coordkit.mappings.GeneratedIdTest.Numbered;
-import io.coordkit.mappings.GeneratedIdTest.Parcel;
+import io.coordkit.hibernate.GeneratedIdTest.Numbered;
+import io.coordkit.hibernate.GeneratedIdTest.Parcel;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
 import jakarta.persistence.EmbeddedId;
