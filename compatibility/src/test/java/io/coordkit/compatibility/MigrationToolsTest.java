@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Flyway and Liquibase make the same tables as a start, from the scripts on the class path. */
 @Tag("slow")
+@Tag("platform")
 class MigrationToolsTest {
     private static final Map<String, Class<?>> PARTS = new TreeMap<>(Map.of(
             "lock/sql", SqlLocks.class,

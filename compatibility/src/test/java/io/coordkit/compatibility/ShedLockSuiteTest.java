@@ -37,6 +37,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("platform")
 class ShedLockSuiteTest {
     abstract static class Suite extends AbstractExtensibleLockProviderIntegrationTest {
         private static final Duration SHORT = Duration.ofSeconds(1);

@@ -10,9 +10,11 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.outbox.SqlOutbox;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Druid's filter "wall" refuses statements that look like SQL injection to it. */
+@Tag("platform")
 class DruidTest {
     private static List<SqlServer> servers() {
         return List.of(Servers.shared().mariaDb(), Servers.shared().postgreSql());

@@ -11,12 +11,14 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.outbox.SqlOutbox;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Settings of MariaDB that change which statements it accepts, and what they do. */
+@Tag("platform")
 class MariaDbSettingsTest {
     private static String url() {
         return Servers.shared().mariaDb().createDatabase(Sql.newName())

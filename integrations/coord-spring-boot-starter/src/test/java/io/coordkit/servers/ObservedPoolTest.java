@@ -34,6 +34,7 @@ import net.ttddyy.observation.tracing.DataSourceObservationListener;
 import net.ttddyy.observation.tracing.QueryContext;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.ObjectProvider;
@@ -45,6 +46,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** An application whose pool is observed by datasource-micrometer. */
+@Tag("platform")
 class ObservedPoolTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String TRACE = "a".repeat(32);

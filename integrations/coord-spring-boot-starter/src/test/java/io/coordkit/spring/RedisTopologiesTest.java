@@ -10,6 +10,7 @@ import io.coordkit.testkit.server.RedisSentinels;
 import io.coordkit.testkit.server.Servers;
 import java.net.URI;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -18,6 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /** The client that Spring Boot creates for several Redis servers. */
+@Tag("platform")
 class RedisTopologiesTest {
 
     @Configuration(proxyBeanMethods = false)

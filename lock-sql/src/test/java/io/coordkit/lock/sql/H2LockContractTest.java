@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs in memory. The rules about outages use a separate H2 process, which is killed and restarted. */
 @Tag("slow")
+@Tag("platform")
 class H2LockContractTest extends LockBackendContract {
     private static final TestDatabase DATABASE =
             new TestDatabase("jdbc:h2:mem:contract;DB_CLOSE_DELAY=-1;WRITE_DELAY=0");

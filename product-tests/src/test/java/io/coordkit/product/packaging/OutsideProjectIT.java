@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Projects of users, outside the build, with the BOM and some modules. They compile, run, and get the right
  * dependencies. One Maven builds all of them, because a start of Maven takes longer than such a project.
  */
+@Tag("platform")
 class OutsideProjectIT {
     private static final String VERSION =
             Objects.requireNonNull(System.getProperty("coordkit.version"), "coordkit.version");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** H2 runs in its coordinator's process and dies with it. The next process finds all of a transaction or nothing. */
 @Timeout(900)
 @Tag("slow")
+@Tag("platform")
 class H2HaltTest {
     private static final int MAX_DATABASES = 3;
     private static final int AT_ONCE = 3;

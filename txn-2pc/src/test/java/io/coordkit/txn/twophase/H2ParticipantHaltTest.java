@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(900)
 @Tag("slow")
+@Tag("platform")
 class H2ParticipantHaltTest {
     private static final int AT_ONCE = 3;
 

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** On H2 in memory. */
 @Tag("slow")
+@Tag("platform")
 class H2XaParticipantTest extends XaParticipantContract {
     @Override
     XADataSource database() {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The participant of examples/node. Its business code is in contract.mjs, and asks this test what to do. */
 @SuppressWarnings("NullAway.Init") // JUnit and openParticipant set the fields
 @Tag("slow")
+@Tag("platform")
 class NodeContractTest extends ParticipantContract {
     private static final String SECRET = "the-secret-of-the-contract";
     private static final InetSocketAddress FREE_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same behind a servlet. Calls are asynchronous requests, and inquiries are not. */
 @Tag("slow")
+@Tag("platform")
 class TomcatContractTest extends JdkServerContractTest {
     private static EmbeddedTomcat tomcat;
     private int mounted;

@@ -4,8 +4,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("platform")
 class TomcatTest extends ServerCases {
     private static EmbeddedTomcat tomcat;
 

@@ -1,7 +1,9 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
 
+@Tag("platform")
 class H2SagaContractTest extends SqlSagaRules {
     @Override
     String url() {

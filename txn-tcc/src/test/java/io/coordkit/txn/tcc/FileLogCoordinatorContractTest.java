@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** All coordinators share the log, as coordinators of one process do. */
 @Tag("slow")
+@Tag("platform")
 class FileLogCoordinatorContractTest extends TccCoordinatorContractTest {
     @TempDir
     private Path directory = Path.of("unset");

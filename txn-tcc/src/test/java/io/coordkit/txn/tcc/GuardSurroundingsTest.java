@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** TCC participants on the application's own pool, schema and account. */
 class GuardSurroundingsTest {
@@ -31,6 +32,7 @@ class GuardSurroundingsTest {
     }
 
     @Nested
+    @Tag("platform")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("slow")
+@Tag("platform")
 class H2OutsideGuardTest extends OutsideGuardCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE = new OutsideDatabase(OutsideDatabase::h2);

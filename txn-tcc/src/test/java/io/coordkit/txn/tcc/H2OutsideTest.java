@@ -1,8 +1,10 @@
 package io.coordkit.txn.tcc;
 
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("platform")
 class H2OutsideTest extends OutsideCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE = new OutsideDatabase(OutsideDatabase::h2);

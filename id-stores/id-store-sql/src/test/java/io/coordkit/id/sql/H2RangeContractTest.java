@@ -11,8 +11,10 @@ import java.util.Properties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("platform")
 class H2RangeContractTest {
 
     private abstract static class OnH2 extends RangeAllocatorContract {

@@ -9,6 +9,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("platform")
 class H2WorkerContractTest extends WorkerLeaseContract {
     private static final AtomicInteger DATABASES = new AtomicInteger();
 
