@@ -1,6 +1,9 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 RELEASED = $(shell awk '/^[a-z]/ { print $$1 "@released" }' compatibility/released/tests.txt)
+# make test leaves these to make test-platforms: the modules that only repeat, and the tests with the tag "platform" in other modules.
+REPEATING = coord-spring-boot3-starter redis-lettuce examples/spring examples/kafka examples/quarkus
+TAGGED = $(shell grep -rlF 'Tag("platform")' */src/test */*/src/test | sed 's|/src/test/.*|@platform|' | sort -u)
 
 .PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
@@ -24,17 +27,18 @@ check: ## lint the changed modules, and run the quick tests that need no server;
 lint: ## check the format, warnings, null safety and the released API; MODULE=lock-redis checks one module
 	scripts/build-for-tests --lint $(foreach name,$(MODULE),$(or $(wildcard $(name)),:$(name)))
 
-test: maven ## test every rule on one server of each kind; MODULE=lock-redis tests one module
+test: maven ## test every rule once; MODULE=lock-redis tests one module, with its repetitions
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
-	$(if $(MODULE),,WITHOUT_MODULES='@newest|boot3-starter|other-libraries') scripts/run-tests $(or $(MODULE),'-Dtest.groups=!compatibility')
+	$(if $(MODULE),,WITHOUT_MODULES='$(subst $() ,|,@newest other-libraries $(REPEATING))') \
+		scripts/run-tests $(or $(MODULE),'-Dtest.groups=!compatibility&!platform')
 
 compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
 	scripts/install-test-servers
 	scripts/run-tests compatibility other-libraries txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
-test-platforms: ## repeat the starter's tests with Spring Boot 3, the tests of virtual threads on the newest JDK, and some tests with the oldest client libraries
+test-platforms: ## repeat rules on further databases, clients and frameworks, on the newest JDK, and with the oldest client libraries
 	scripts/install-test-servers
-	scripts/run-tests coord-spring-boot3-starter coord-memory@newest coord-spring-boot-starter@newest
+	scripts/run-tests $(REPEATING) $(TAGGED) coord-memory@newest coord-spring-boot-starter@newest -Dtest.forks=1
 	scripts/test-oldest-clients
 
 conformance: ## run all contracts on servers in containers, and write the results of all rules to target/conformance.md; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions

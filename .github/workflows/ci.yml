@@ -62,7 +62,7 @@ jobs:
 
   platforms:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 45
     container:
       image: debian:12
       options: --init --shm-size=7g
