@@ -13,6 +13,15 @@ RUNBOOK = "production/runbook.html"
 ENTER = "\ue007"
 INPUT = "document.forms.search.query"
 FIRST_RESULT = "[...document.querySelectorAll('.md-search-result__link')].find(link => link.offsetParent)?.href"
+KEYWORDS = {
+    "Outbox": "guides/messages.html",
+    "saga": "guides/sagas.html",
+    "lock": "guides/locks.html",
+    "TCC": "guides/transactions.html",
+    "pool": "production/pools.html",
+    "ids": "guides/ids.html",
+    "Kafka": "guides/kafka.html",
+}
 
 
 def messages():
@@ -60,6 +69,22 @@ class SiteTest(unittest.TestCase):
         self.browser.run(f"{INPUT}.select()")
         self.browser.press("liquibase")
         self.browser.wait_for(f"{FIRST_RESULT}?.includes('production/tables.html')")
+
+    def test_a_keyword_finds_its_guide_first(self):
+        for keyword, page in KEYWORDS.items():
+            with self.subTest(keyword):
+                self.browser.open(f"index.html?q={keyword}")  # typing would show results for the first letters
+                self.assertEqual(self.browser.wait_for(FIRST_RESULT).removeprefix(self.browser.site).split("?")[0], page)
+
+    def test_the_home_page_says_what_coordkit_is(self):
+        self.browser.open("index.html")
+        self.assertIn("A Java library for", self.browser.run("return document.querySelector('article p').innerText"))
+
+    def test_the_meaning_of_a_setting_is_wide(self):
+        self.browser.open("reference/settings.html")
+        widths = "return ['td:nth-child(5)', 'article'].map(part => document.querySelector(part).offsetWidth)"
+        meaning, page = self.browser.run(widths)
+        self.assertGreater(meaning, page / 2)
 
     def test_all_pictures_show_without_a_network(self):
         pages = [page.relative_to(SITE) for page in sorted(SITE.rglob("*.html"))]

@@ -14,6 +14,7 @@ CONTENTS = DOCS / "README.md"
 INPUT = ROOT / "target/site-input"
 PAGES = INPUT / "pages"
 
+RENAMED = {ROOT / "README.md": "index.md", CONTENTS: "contents.md"}
 PICTURES = {".png", ".svg"}
 CODE_OR_LINK = re.compile(
     r"^ *```.*?^ *```|`[^`\n]*`"
@@ -25,7 +26,9 @@ CODE_OR_LINK = re.compile(
 
 def place(file):
     """Returns the path of a file's page. MkDocs would leave out names that begin with a dot."""
-    if DOCS in file.parents:
+    if file in RENAMED:
+        name = RENAMED[file]
+    elif DOCS in file.parents:
         name = file.relative_to(DOCS).as_posix()
     else:
         name = f"repository/{file.relative_to(ROOT).as_posix()}".replace("/.", "/_")
@@ -84,12 +87,12 @@ def stage(file, linked):
 
 
 def menu():
-    parts = [{"Contents": "README.md"}]
+    parts = []
     for part in CONTENTS.read_text("utf-8").split("\n## ")[1:]:
         links = re.findall(r"^- \[(.+?)\]\((.+?)\)", part, re.MULTILINE)
         pages = [{title: place((DOCS / path).resolve()).relative_to(PAGES).as_posix()} for title, path in links]
         parts.append({part.split("\n")[0]: pages})
-    return parts + [{"Javadoc": "javadoc/index.html"}]
+    return parts + [{"Contents": RENAMED[CONTENTS]}, {"Javadoc": "javadoc/index.html"}]
 
 
 def main():
