@@ -1,13 +1,13 @@
 package io.coordkit.spring;
 
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.AttentionSummary;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.RewordedCell;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.SectionRow;
+import io.coordkit.console.internal.section.AttentionSummary;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.RewordedCell;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.outbox.Outbox;

@@ -53,15 +53,17 @@ class InternalPackagesTest {
             modules("coord-jta").mayUse("internal.framework internal.sql jdbc.internal.pool"),
             modules("coord-kafka").mayUse("internal.assembly outbox.internal txn.outbox.internal"),
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
-            modules("coord-spring")
-                    .mayUse("console.internal console.internal.web id.internal lock.internal txn.internal"),
+            modules("coord-spring").mayUse("id.internal lock.internal txn.internal"),
             modules("coord-spring-boot*-starter").mayUse("spring.internal"),
 
             // Tools. Only coordctl connects to stores itself.
             modules("coord-console coordctl")
                     .mayUse("internal internal.assembly id.internal saga.internal txn.internal"),
             modules("coord-console").mayUse("internal.server lock.internal outbox.internal"),
-            modules("coordctl").mayUse("console.internal console.internal.web"),
+            modules("coordctl coord-spring").mayUse("console.internal console.internal.section console.internal.web"),
+            modules("coordctl")
+                    .mayUse("console.internal.id console.internal.lock console.internal.outbox console.internal.saga"
+                            + " console.internal.txn"),
             modules("coordctl")
                     .mayUse("etcd.internal internal.sql jdbc.internal.source redis.internal zookeeper.internal"),
             modules("coordctl").mayUse("txn.core.internal txn.core.internal.detached txn.twophase.internal"));

@@ -1,8 +1,8 @@
 package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.BranchSection;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.txn.BranchSection;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.SettleChoice;

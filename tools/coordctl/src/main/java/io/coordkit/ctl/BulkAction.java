@@ -1,10 +1,10 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.SectionRow;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.section.SectionRow;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

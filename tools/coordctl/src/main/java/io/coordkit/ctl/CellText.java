@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.RewordedCell;
+import io.coordkit.console.internal.section.RewordedCell;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
+import io.coordkit.console.internal.section.ActionRequest;
 import io.coordkit.ctl.doctor.StoreList;
 import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.internal.StoreUse;

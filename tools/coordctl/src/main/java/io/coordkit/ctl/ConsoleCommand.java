@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.web.ConsoleServer;
 import io.coordkit.internal.StoreUse;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.IdSections;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.id.IdSections;
+import io.coordkit.console.internal.section.Section;
 import java.util.List;
 import java.util.function.Function;
 

@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.console.internal.ActionResult;
+import io.coordkit.console.internal.section.ActionResult;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.redis.internal.RedisFailure;

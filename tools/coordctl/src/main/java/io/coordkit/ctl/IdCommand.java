@@ -2,8 +2,8 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.console.internal.IdSections;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.id.IdSections;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;

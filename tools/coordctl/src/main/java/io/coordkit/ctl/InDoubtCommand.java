@@ -2,8 +2,8 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.ItemDetail;
-import io.coordkit.console.internal.PreparedSection;
+import io.coordkit.console.internal.section.ItemDetail;
+import io.coordkit.console.internal.txn.PreparedSection;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.coordkit.ctl;
 
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.ActionResult;
-import io.coordkit.console.internal.ActionResult.Kind;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.section.ActionResult.Kind;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.logging.SecretMasking;

@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ShownValue;
-import io.coordkit.console.internal.ShownValue.Form;
+import io.coordkit.console.internal.section.ShownValue;
+import io.coordkit.console.internal.section.ShownValue.Form;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.StoredValues.Value;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.LockKind;
+import io.coordkit.console.internal.lock.LockKind;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

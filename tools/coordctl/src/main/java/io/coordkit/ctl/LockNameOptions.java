@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.LockKind;
-import io.coordkit.console.internal.LockSection;
+import io.coordkit.console.internal.lock.LockKind;
+import io.coordkit.console.internal.lock.LockSection;
 import io.coordkit.internal.logging.SecretMasking;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.LockSection;
+import io.coordkit.console.internal.lock.LockSection;
+import io.coordkit.console.internal.section.ActionRequest;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.redis.internal.RedisFailure;

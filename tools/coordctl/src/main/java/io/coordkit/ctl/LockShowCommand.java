@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.LockSection;
+import io.coordkit.console.internal.lock.LockSection;
 import io.coordkit.internal.logging.SecretMasking;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.MessageSection;
+import io.coordkit.console.internal.outbox.MessageSection;
+import io.coordkit.console.internal.section.ActionRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.console.internal.BranchSection;
+import io.coordkit.console.internal.txn.BranchSection;
 import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.tcc.GuardedParticipant;

@@ -1,7 +1,7 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.SagaSection;
+import io.coordkit.console.internal.saga.SagaSection;
+import io.coordkit.console.internal.section.ActionRequest;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.Advice;

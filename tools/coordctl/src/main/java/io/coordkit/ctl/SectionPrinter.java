@@ -1,13 +1,13 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult;
-import io.coordkit.console.internal.Guide;
-import io.coordkit.console.internal.ItemDetail;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.SectionRow;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.section.Guide;
+import io.coordkit.console.internal.section.ItemDetail;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.ctl.CommonOptions.Format;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.StoredValues;

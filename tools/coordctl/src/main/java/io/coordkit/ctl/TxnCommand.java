@@ -1,8 +1,8 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult;
-import io.coordkit.console.internal.TransactionSection;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.txn.TransactionSection;
 import io.coordkit.internal.logging.SecretMasking;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.coordkit.ctl;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.SectionRow;
-import io.coordkit.console.internal.TransactionSection;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.section.SectionRow;
+import io.coordkit.console.internal.txn.TransactionSection;
 import io.coordkit.txn.spi.TxnNames;
 import java.util.ArrayList;
 import java.util.List;

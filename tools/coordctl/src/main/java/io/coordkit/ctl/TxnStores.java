@@ -2,8 +2,8 @@ package io.coordkit.ctl;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.TransactionSection;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.txn.TransactionSection;
 import io.coordkit.txn.core.internal.detached.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnOperatorView;

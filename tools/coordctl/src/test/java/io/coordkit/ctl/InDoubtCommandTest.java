@@ -6,10 +6,10 @@ import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;

@@ -3,9 +3,9 @@ package io.coordkit.ctl;
 import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.console.internal.MessageSection;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.outbox.MessageSection;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.testkit.server.FreePort;
 import java.sql.SQLException;
 import java.util.ArrayList;

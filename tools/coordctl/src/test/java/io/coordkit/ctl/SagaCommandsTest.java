@@ -3,12 +3,12 @@ package io.coordkit.ctl;
 import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.console.internal.AttentionSummary;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.SectionRow;
+import io.coordkit.console.internal.section.AttentionSummary;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.saga.SagaState;
 import io.coordkit.testkit.server.Servers;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.coordkit.ctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ItemDetail;
-import io.coordkit.console.internal.SagaSection;
+import io.coordkit.console.internal.saga.SagaSection;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ItemDetail;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;

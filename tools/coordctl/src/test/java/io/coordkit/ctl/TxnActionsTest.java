@@ -7,12 +7,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult;
-import io.coordkit.console.internal.ItemDetail;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.section.ItemDetail;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnState;

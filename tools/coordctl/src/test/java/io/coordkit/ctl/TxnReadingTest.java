@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.config.Settings;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.TransactionSection;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.txn.TransactionSection;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.Payload;

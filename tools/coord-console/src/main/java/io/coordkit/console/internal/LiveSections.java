@@ -1,5 +1,13 @@
 package io.coordkit.console.internal;
 
+import io.coordkit.console.internal.id.IdSections;
+import io.coordkit.console.internal.lock.LockSection;
+import io.coordkit.console.internal.outbox.MessageSection;
+import io.coordkit.console.internal.saga.SagaSection;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.txn.BranchSection;
+import io.coordkit.console.internal.txn.TransactionSection;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.lock.LockClient;

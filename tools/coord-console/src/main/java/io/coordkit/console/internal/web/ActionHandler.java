@@ -1,8 +1,8 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.Payload;

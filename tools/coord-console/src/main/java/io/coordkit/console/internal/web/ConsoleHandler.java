@@ -1,10 +1,10 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.AttentionSummary;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
+import io.coordkit.console.internal.section.AttentionSummary;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.internal.concurrent.Threads;
 import java.time.Duration;
 import java.time.Instant;

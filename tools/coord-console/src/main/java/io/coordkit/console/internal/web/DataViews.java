@@ -1,6 +1,6 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.console.internal.ShownValue;
+import io.coordkit.console.internal.section.ShownValue;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.StoredValues.Value;
 import java.util.List;

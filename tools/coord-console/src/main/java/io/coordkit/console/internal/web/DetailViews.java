@@ -2,11 +2,11 @@ package io.coordkit.console.internal.web;
 
 import static io.coordkit.console.internal.web.JsonViews.text;
 
-import io.coordkit.console.internal.Guide;
-import io.coordkit.console.internal.ItemDetail;
-import io.coordkit.console.internal.SagaSection;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.Timeline;
+import io.coordkit.console.internal.saga.SagaSection;
+import io.coordkit.console.internal.section.Guide;
+import io.coordkit.console.internal.section.ItemDetail;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.Timeline;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.StoredValues;
 import java.time.Instant;

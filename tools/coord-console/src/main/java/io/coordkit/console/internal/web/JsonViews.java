@@ -1,10 +1,10 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.AttentionSummary;
-import io.coordkit.console.internal.LockSection;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionRow;
+import io.coordkit.console.internal.lock.LockSection;
+import io.coordkit.console.internal.section.AttentionSummary;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.StoredValues;

@@ -1,7 +1,7 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.CoordException;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;

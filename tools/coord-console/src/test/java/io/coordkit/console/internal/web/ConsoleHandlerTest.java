@@ -3,8 +3,8 @@ package io.coordkit.console.internal.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
+import io.coordkit.console.internal.section.LiveParts;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.testkit.Patiently;
 import java.io.ByteArrayInputStream;

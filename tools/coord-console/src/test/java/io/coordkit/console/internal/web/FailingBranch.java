@@ -6,8 +6,8 @@ import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.coordkit.console.internal.BranchSection;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.txn.BranchSection;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;

@@ -3,7 +3,7 @@ package io.coordkit.console.internal.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.console.CoordConsole;
-import io.coordkit.console.internal.ActionRequest;
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;

@@ -1,14 +1,14 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult;
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.AttentionSummary;
-import io.coordkit.console.internal.ItemDetail;
-import io.coordkit.console.internal.Section;
-import io.coordkit.console.internal.SectionPage;
-import io.coordkit.console.internal.SectionQuery;
-import io.coordkit.console.internal.SectionRow;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.console.internal.section.AttentionSummary;
+import io.coordkit.console.internal.section.ItemDetail;
+import io.coordkit.console.internal.section.Section;
+import io.coordkit.console.internal.section.SectionPage;
+import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.console.internal.section.SectionRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
-import io.coordkit.console.internal.ActionRequest;
-import io.coordkit.console.internal.ActionResult.Kind;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.MessageSection;
-import io.coordkit.console.internal.Section;
+import io.coordkit.console.internal.outbox.MessageSection;
+import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.ActionResult.Kind;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.console.internal.section.Section;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.console.CoordConsole;
 import io.coordkit.console.internal.ApplicationIdentity;
-import io.coordkit.console.internal.LiveParts;
 import io.coordkit.console.internal.LiveSections;
-import io.coordkit.console.internal.MessageSection;
-import io.coordkit.console.internal.SagaSection;
+import io.coordkit.console.internal.outbox.MessageSection;
+import io.coordkit.console.internal.saga.SagaSection;
+import io.coordkit.console.internal.section.LiveParts;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.testkit.Patiently;

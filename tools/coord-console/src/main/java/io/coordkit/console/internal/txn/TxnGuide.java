@@ -1,0 +1,137 @@
+package io.coordkit.console.internal.txn;
+
+import io.coordkit.console.internal.section.Guide;
+import io.coordkit.console.internal.section.Timeline;
+import io.coordkit.console.internal.section.Timeline.Bar;
+import io.coordkit.console.internal.section.Timeline.Lane;
+import io.coordkit.console.internal.section.Timeline.Mark;
+import io.coordkit.console.internal.section.Timeline.Tone;
+import io.coordkit.console.internal.txn.TxnBranches.Waiting;
+import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.txn.TxnDetails;
+import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.StuckNote;
+import io.coordkit.txn.internal.StuckTransactions;
+import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Explains a transaction, and draws its branches side by side: first the tries, and then the calls of the decision. */
+final class TxnGuide {
+    private final TxnBranches branches;
+    private final TxnEntry entry;
+    private final boolean isCommit;
+
+    /** The failed calls of the open branches: from a coordinator in this process, or else from the log's note. */
+    private final List<TxnDetails.Branch> calls;
+
+    private TxnGuide(TxnBranches branches, Optional<TxnOperatorView.Progress> progress) {
+        this.branches = branches;
+        this.entry = branches.entry();
+        this.isCommit = entry.status().state().isCommit();
+        this.calls = progress
+                .map(live -> live.branches().stream()
+                        .map(TxnOperatorView.Attempts::branch)
+                        .toList())
+                .orElseGet(() -> StuckNote.branches(entry.status().note()))
+                .stream()
+                .filter(call -> !call.acknowledged() && !call.lastResult().isEmpty())
+                .filter(call -> branches.waiting().stream()
+                        .anyMatch(each -> each.branch().id().equals(call.id())))
+                .toList();
+    }
+
+    static Guide of(TxnBranches branches, Optional<TxnOperatorView.Progress> progress) {
+        TxnGuide guide = new TxnGuide(branches, progress);
+        TxnAdvice advice = new TxnAdvice(branches);
+        boolean hasEnded = guide.entry.isMarked() && advice.hasEndedAsDecided();
+        return new Guide(
+                hasEnded ? "All branches have ended, but the coordinator has not learnt that yet" : guide.cause(),
+                hasEnded ? "" : guide.error(),
+                new Timeline(
+                        new Mark(
+                                "First calls, then the decision",
+                                guide.entry.status().decided()),
+                        Mark.NOW,
+                        guide.entry.branches().stream().map(guide::lane).toList()),
+                advice.all());
+    }
+
+    private String cause() {
+        if (entry.needsOperator()) {
+            List<AttentionCause> noted = StuckTransactions.of(entry).causes();
+            // The note may name a branch that has ended since.
+            List<AttentionCause> open = noted.stream()
+                    .filter(cause -> branches.unended().stream()
+                            .anyMatch(each -> each.branch().participant().equals(cause.subject())))
+                    .toList();
+            return (open.isEmpty() ? noted : open)
+                    .stream().map(AttentionCause::text).collect(Collectors.joining("; "));
+        }
+        boolean isForced = entry.status().note().startsWith(StuckNote.ENDED_BY_HAND);
+        return "The transaction is " + TxnViews.name(entry.status().state())
+                + (isForced ? ", because an operator has ended it by force" : "");
+    }
+
+    private String error() {
+        if (!calls.isEmpty()) {
+            return error(calls.get(0));
+        }
+        return entry.isMarked() && entry.unreadable().isEmpty()
+                ? SecretMasking.hide(entry.status().note())
+                : entry.unreadable();
+    }
+
+    /** A refusal ends with a command. The advice has that command too, in a block of its own. */
+    private static String error(TxnDetails.Branch call) {
+        return SecretMasking.hide(
+                call.lastResult().replaceFirst("(?s)\\. With the participant's settings, run: .*", ""));
+    }
+
+    private Lane lane(TxnEntry.Branch branch) {
+        boolean isTwoPhase = TxnBranches.isTwoPhase(entry);
+        // Only a commit proves that the first call has succeeded.
+        Bar first = new Bar(isTwoPhase ? "prepare" : "try", isCommit ? Tone.DONE : Tone.OPEN, 0);
+        String end = isTwoPhase ? (isCommit ? "commit" : "roll back") : (isCommit ? "confirm" : "cancel");
+        String about = "branch " + branch.id();
+        Waiting waiting = branches.find(branch).orElse(null);
+        if (waiting == null) {
+            Bar acknowledged = new Bar(end, isCommit ? Tone.DONE : Tone.UNDONE, 1);
+            return new Lane(branch.participant(), about, "acknowledged", "", List.of(first, acknowledged));
+        }
+        if (waiting.hasEnded()) {
+            String state = waiting.row().orElseThrow().row().state();
+            Bar ended = state.equals("confirmed")
+                    ? new Bar("confirm", Tone.DONE, 1, 2)
+                    : new Bar("cancel", Tone.UNDONE, 1, 2);
+            return new Lane(branch.participant(), about, state, "", List.of(first, ended));
+        }
+        Optional<TxnDetails.Branch> failed =
+                calls.stream().filter(call -> call.id().equals(branch.id())).findFirst();
+        String note = failed.filter(call -> !call.equals(calls.get(0)))
+                .map(TxnGuide::error)
+                .orElse("");
+        Tone tone = tone(waiting, failed.isPresent());
+        String state = switch (tone) {
+            case STOPPED -> "stopped";
+            case FAILED -> "failed";
+            default -> waiting.row().isPresent() ? "open" : "unknown";
+        };
+        return new Lane(
+                branch.participant(),
+                Timeline.withFailures(
+                        about, failed.map(TxnDetails.Branch::attempts).orElse(0)),
+                state,
+                note,
+                List.of(first, new Bar(end, tone, 1, 3)));
+    }
+
+    private Tone tone(Waiting waiting, boolean hasFailed) {
+        if (waiting.row().filter(open -> BranchViews.isStopped(open.row())).isPresent()) {
+            return Tone.STOPPED;
+        }
+        return hasFailed || entry.isMarked() ? Tone.FAILED : Tone.OPEN;
+    }
+}
