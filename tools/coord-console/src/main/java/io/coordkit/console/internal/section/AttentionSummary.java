@@ -1,6 +1,6 @@
 package io.coordkit.console.internal.section;
 
-import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.operator.AttentionCause;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +61,8 @@ public record AttentionSummary(long count, List<Group> groups) {
     }
 
     /** For a store that counts each item once. */
-    public static AttentionSummary of(List<AttentionCause> causes, Function<AttentionCause, Map<String, String>> filters) {
+    public static AttentionSummary of(
+            List<AttentionCause> causes, Function<AttentionCause, Map<String, String>> filters) {
         return of(causes.stream().mapToLong(AttentionCause::count).sum(), causes, filters);
     }
 
@@ -117,7 +118,8 @@ public record AttentionSummary(long count, List<Group> groups) {
      * Reads all items that need attention. An admin that the application has wrapped is no
      * {@link AttentionCause.Source}.
      */
-    public static AttentionSummary byReading(Function<SectionQuery, SectionPage> list, Function<SectionRow, String> cause) {
+    public static AttentionSummary byReading(
+            Function<SectionQuery, SectionPage> list, Function<SectionRow, String> cause) {
         Map<String, String> filters = Map.of("state", "attention");
         Function<String, SectionPage> after =
                 position -> list.apply(new SectionQuery(filters, position, SectionQuery.MOST_ROWS));

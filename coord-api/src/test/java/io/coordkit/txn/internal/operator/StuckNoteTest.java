@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal;
+package io.coordkit.txn.internal.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

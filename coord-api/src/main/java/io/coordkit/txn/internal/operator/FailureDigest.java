@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal;
+package io.coordkit.txn.internal.operator;
 
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

@@ -1,8 +1,9 @@
-package io.coordkit.txn.internal;
+package io.coordkit.txn.internal.operator;
 
 import io.coordkit.CoordException;
 import io.coordkit.config.Settings;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.internal.BranchIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal;
+package io.coordkit.txn.internal.operator;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal;
+package io.coordkit.txn.internal.operator;
 
 import io.coordkit.txn.Payload;
 import java.util.List;
