@@ -11,7 +11,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Empty;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.core.internal.SettledResults;
+import io.coordkit.txn.core.internal.participant.SettledResults;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -42,10 +42,11 @@ class InternalPackagesTest {
                     .mayUse("internal.budget internal.framework internal.hook jdbc.internal.runner"),
             modules("txn-core txn-tcc txn-2pc txn-saga txn-outbox").mayUse("txn.internal.operator"),
             modules("txn-tcc txn-2pc").mayUse("txn.coordinator.internal txn.core.internal"),
+            modules("txn-tcc txn-2pc txn-saga").mayUse("txn.core.internal.participant"),
             modules("txn-core").mayUse("jdbc.internal.search"),
             modules("txn-saga txn-outbox").mayUse("jdbc.internal.claims"),
             modules("txn-2pc").mayUse("jdbc.internal.xa"),
-            modules("txn-saga").mayUse("saga.internal txn.core.internal"),
+            modules("txn-saga").mayUse("saga.internal"),
             modules("txn-outbox").mayUse("outbox.internal"),
             modules("txn-grpc txn-http").mayUse("internal.server internal.tls outbox.internal"),
 
@@ -67,7 +68,8 @@ class InternalPackagesTest {
                             + " console.internal.txn"),
             modules("coordctl")
                     .mayUse("etcd.internal internal.sql jdbc.internal.source redis.internal zookeeper.internal"),
-            modules("coordctl").mayUse("txn.core.internal txn.core.internal.detached txn.twophase.internal"));
+            modules("coordctl")
+                    .mayUse("txn.core.internal.detached txn.core.internal.participant txn.twophase.internal"));
 
     private record Permission(Pattern modules, Set<String> packages) {
         boolean covers(String module, String target) {

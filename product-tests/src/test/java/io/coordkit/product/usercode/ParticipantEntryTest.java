@@ -22,7 +22,7 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.core.internal.CallContext;
+import io.coordkit.txn.core.internal.participant.CallContext;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import io.coordkit.txn.spi.BranchCall;

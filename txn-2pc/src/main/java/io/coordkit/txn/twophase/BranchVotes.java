@@ -1,8 +1,8 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.ParticipantEntry;
-import io.coordkit.txn.core.internal.QueuedCall;
+import io.coordkit.txn.core.internal.participant.ParticipantEntry;
+import io.coordkit.txn.core.internal.participant.QueuedCall;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;

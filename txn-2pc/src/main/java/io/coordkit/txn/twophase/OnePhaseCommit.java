@@ -8,7 +8,7 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
-import io.coordkit.txn.core.internal.ConflictRefusals;
+import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.twophase.internal.database.DatabaseFailure;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import io.coordkit.txn.twophase.internal.database.XaBranch;

@@ -8,7 +8,7 @@ import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.ConflictRefusals;
+import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.internal.FailureText;

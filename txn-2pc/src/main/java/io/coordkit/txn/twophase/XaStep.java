@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.TryLockOptions;
+import io.coordkit.txn.core.internal.participant.TryLockOptions;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;

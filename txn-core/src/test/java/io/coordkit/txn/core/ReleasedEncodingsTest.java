@@ -3,9 +3,9 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.TxnDetails;
-import io.coordkit.txn.core.internal.ConflictRefusals;
-import io.coordkit.txn.core.internal.ParticipantEntry;
 import io.coordkit.txn.core.internal.PermanentEntry;
+import io.coordkit.txn.core.internal.participant.ConflictRefusals;
+import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.internal.CoordinatorId;
 import io.coordkit.txn.internal.operator.StuckNote;
 import io.coordkit.txn.internal.operator.StuckTransactions;

@@ -6,7 +6,7 @@ import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.core.internal.ParticipantEntry;
+import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TryReply;

@@ -5,7 +5,7 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.Purge;
-import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import java.time.Duration;
 import java.util.List;
 

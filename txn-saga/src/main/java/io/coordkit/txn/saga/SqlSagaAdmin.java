@@ -9,7 +9,7 @@ import io.coordkit.saga.SagaState;
 import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.core.internal.SettledResults;
+import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.operator.AttentionCause;
 import io.coordkit.txn.internal.operator.StoredValues;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.SettledResults;
+import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchReply;

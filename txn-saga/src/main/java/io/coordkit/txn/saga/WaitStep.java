@@ -3,7 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.core.internal.SettledResults;
+import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.CoordException;
-import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.core.internal.participant.BranchTurns;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;

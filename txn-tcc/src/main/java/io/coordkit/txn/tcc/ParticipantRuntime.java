@@ -3,7 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.Stores;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.time.Scheduler;
-import io.coordkit.txn.core.internal.ParticipantEntry;
+import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.Map;

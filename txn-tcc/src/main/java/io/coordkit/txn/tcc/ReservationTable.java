@@ -6,7 +6,7 @@ import io.coordkit.internal.sql.PurgeCursor;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.core.internal.participant.BranchTurns;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.sql.ResultSet;

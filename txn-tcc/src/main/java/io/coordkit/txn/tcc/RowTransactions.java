@@ -5,7 +5,7 @@ import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.core.internal.BranchTurns;
+import io.coordkit.txn.core.internal.participant.BranchTurns;
 import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;

@@ -6,7 +6,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.core.internal.SettledResults;
+import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;

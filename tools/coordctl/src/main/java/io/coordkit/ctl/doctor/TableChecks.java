@@ -13,7 +13,7 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.internal.MissingDefinition;
 import io.coordkit.sql.DatabaseKind;
-import io.coordkit.txn.core.internal.GuardedCalls;
+import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import io.coordkit.txn.saga.SqlSagas;
 import java.sql.SQLException;
 import java.util.HashSet;

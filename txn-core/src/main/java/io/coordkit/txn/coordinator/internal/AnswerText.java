@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.logging.SecretMasking;
-import io.coordkit.txn.core.internal.ParticipantEntry;
+import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.concurrent.CompletionException;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.ConflictRefusals;
+import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.Set;
 import javax.transaction.xa.XAException;

@@ -1,6 +1,7 @@
-package io.coordkit.txn.core.internal;
+package io.coordkit.txn.core.internal.participant;
 
 import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.txn.core.internal.CallGroups;
 import io.coordkit.txn.spi.BranchCall;
 import java.util.List;
 import java.util.function.BooleanSupplier;

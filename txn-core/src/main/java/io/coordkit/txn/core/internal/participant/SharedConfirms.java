@@ -1,4 +1,4 @@
-package io.coordkit.txn.core.internal;
+package io.coordkit.txn.core.internal.participant;
 
 import io.coordkit.txn.spi.BranchCall;
 import java.util.List;
