@@ -31,7 +31,7 @@ public final class ServiceFiles {
             "io.coordkit.lock.zookeeper.ZooKeeperLockProvider",
             "io.coordkit.redis.lettuce.LettuceProvider",
             "io.coordkit.redis.redisson.internal.RedissonProvider",
-            "io.coordkit.spring.internal.SpringFramework",
+            "io.coordkit.spring.internal.transaction.SpringFramework",
             "io.coordkit.txn.grpc.GrpcDestinationProvider",
             "io.coordkit.txn.grpc.GrpcEndpointProvider",
             "io.coordkit.txn.grpc.GrpcSagaEndpointProvider",

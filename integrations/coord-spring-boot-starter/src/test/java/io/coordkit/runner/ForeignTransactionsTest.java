@@ -231,7 +231,7 @@ class ForeignTransactionsTest {
     }
 
     private static void onlyWarnsOnAPoolOutsideOfJta(TransactionTemplate jta) {
-        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.JtaTransactions");
+        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.transaction.JtaTransactions");
                 Outbox local = SqlOutbox.builder(new DriverManagerDataSource(Server.POSTGRESQL.create()))
                         .open()) {
             for (int call = 0; call < 2; call++) {

@@ -18,7 +18,7 @@ class OwnPoolOfTheLogTest {
         String url = Server.POSTGRESQL.create();
         DataSource ofLog = new DriverManagerDataSource(url);
         Map<String, String> settings = Map.of("coordkit.tcc.log", "app:ofLog");
-        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.DetachedEntities");
+        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.transaction.DetachedEntities");
                 Shop shop = new Shop(Stack.JPA, Server.POSTGRESQL, url, "", settings, pool -> pool, context -> {
                     context.registerBean("ofLog", DataSource.class, () -> ofLog);
                 })) {

@@ -25,7 +25,7 @@ class NamedModuleTest {
         ClassLoader parent = getClass().getClassLoader();
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(folder.resolve("named.jar")))) {
             for (String type : List.of("SpringFramework", "OpenTransaction", "OpenTransaction$AfterCommit")) {
-                String file = "io/coordkit/spring/internal/" + type + ".class";
+                String file = "io/coordkit/spring/internal/transaction/" + type + ".class";
                 jar.putNextEntry(new ZipEntry(file));
                 try (InputStream bytes = Objects.requireNonNull(parent.getResourceAsStream(file))) {
                     bytes.transferTo(jar);
@@ -37,7 +37,7 @@ class NamedModuleTest {
         ApplicationFramework spring = ModuleLayer.boot()
                 .defineModulesWithOneLoader(modules, parent)
                 .findLoader("named")
-                .loadClass("io.coordkit.spring.internal.SpringFramework")
+                .loadClass("io.coordkit.spring.internal.transaction.SpringFramework")
                 .asSubclass(ApplicationFramework.class)
                 .getConstructor()
                 .newInstance();

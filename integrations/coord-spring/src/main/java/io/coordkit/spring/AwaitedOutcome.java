@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.spring.internal.CallerTransaction;
+import io.coordkit.spring.internal.transaction.CallerTransaction;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 

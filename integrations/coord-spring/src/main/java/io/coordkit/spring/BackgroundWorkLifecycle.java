@@ -1,10 +1,10 @@
 package io.coordkit.spring;
 
-import io.coordkit.spring.internal.ApplicationManagers;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.CallTraces;
-import io.coordkit.spring.internal.ManagedTransactions;
-import io.coordkit.spring.internal.SpringFramework;
+import io.coordkit.spring.internal.transaction.ApplicationManagers;
+import io.coordkit.spring.internal.transaction.ManagedTransactions;
+import io.coordkit.spring.internal.transaction.SpringFramework;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;

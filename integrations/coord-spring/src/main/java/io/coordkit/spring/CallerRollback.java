@@ -1,7 +1,7 @@
 package io.coordkit.spring;
 
-import io.coordkit.spring.internal.CallerTransaction;
-import io.coordkit.spring.internal.RollbackDemand;
+import io.coordkit.spring.internal.transaction.CallerTransaction;
+import io.coordkit.spring.internal.transaction.RollbackDemand;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -49,7 +49,7 @@ final class ClosingOrder implements ApplicationListener<ContextClosedEvent>, Sma
 
     /** The runner of the application's code needs these beans. Spring knows of no dependency between them. */
     private static final List<String> FOR_TRANSACTIONS = List.of(
-            "io.coordkit.spring.internal.ApplicationManagers",
+            "io.coordkit.spring.internal.transaction.ApplicationManagers",
             "org.springframework.transaction.PlatformTransactionManager",
             "jakarta.persistence.EntityManagerFactory");
 

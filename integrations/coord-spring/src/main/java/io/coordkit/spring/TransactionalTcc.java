@@ -1,6 +1,6 @@
 package io.coordkit.spring;
 
-import io.coordkit.spring.internal.CallerTransaction;
+import io.coordkit.spring.internal.transaction.CallerTransaction;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.LogUnavailableException;

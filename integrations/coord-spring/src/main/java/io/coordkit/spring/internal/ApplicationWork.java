@@ -93,16 +93,16 @@ public final class ApplicationWork
         }
     }
 
-    boolean hasAllBeans() {
+    public boolean hasAllBeans() {
         return hasAllBeans;
     }
 
-    boolean isClosing() {
+    public boolean isClosing() {
         return isClosing;
     }
 
     /** The beans that exist now. */
-    List<Object> singletons() {
+    public List<Object> singletons() {
         return Stream.of(beans.getSingletonNames())
                 .filter(beans::containsSingleton)
                 .map(beans::getSingleton)

@@ -20,7 +20,7 @@ import org.springframework.util.function.SingletonSupplier;
 public final class CallTraces {
     public static final String DELIVERY = "coordkit.outbox.call";
     public static final String STEP = "coordkit.saga.call";
-    static final String PARTICIPANT = "coordkit.participant.call";
+    public static final String PARTICIPANT = "coordkit.participant.call";
 
     private final String name;
     private final Supplier<ObservationRegistry> observations;

@@ -39,7 +39,7 @@ public final class HookBean implements SmartInitializingSingleton {
     }
 
     /** Returns the hook, once this thread's work may use the application's beans. */
-    Optional<StepHook> admitted() {
+    public Optional<StepHook> admitted() {
         boolean exists = isKnown
                 ? found.isPresent()
                 : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, StepHook.class, true, false).length > 0;

@@ -3,7 +3,7 @@ package io.coordkit.spring.internal.locked;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.spring.Locked;
-import io.coordkit.spring.internal.CallerTransaction;
+import io.coordkit.spring.internal.transaction.CallerTransaction;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.spring.OnConfirmList;
-import io.coordkit.spring.internal.ManagedTransactions;
+import io.coordkit.spring.internal.transaction.ManagedTransactions;
 import io.coordkit.txn.tcc.ConfirmList;
 import io.coordkit.txn.tcc.TccListSteps;
 import java.sql.SQLException;

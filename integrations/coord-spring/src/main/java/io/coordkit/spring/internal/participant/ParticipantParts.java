@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.spring.OnConfirmList;
 import io.coordkit.spring.Participant;
-import io.coordkit.spring.internal.ManagedTransactions;
+import io.coordkit.spring.internal.transaction.ManagedTransactions;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.InquiryEndpoint;

@@ -1,7 +1,7 @@
 package io.coordkit.spring.internal.participant;
 
 import io.coordkit.internal.sql.DriverTypes;
-import io.coordkit.spring.internal.DynamicDataSources;
+import io.coordkit.spring.internal.transaction.DynamicDataSources;
 import io.coordkit.sql.JdbcUrl;
 import java.lang.reflect.Method;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.transaction;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.ApplicationFramework;
 import java.sql.Connection;

@@ -1,4 +1,4 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.transaction;
 
 import java.lang.reflect.Method;
 import java.util.Objects;

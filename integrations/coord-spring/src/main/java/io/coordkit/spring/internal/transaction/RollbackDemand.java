@@ -1,4 +1,4 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.transaction;
 
 /**
  * A callback by which Coordkit prevents the commit of a Spring transaction, because a TCC transaction in it has failed.

@@ -1,4 +1,4 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.transaction;
 
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;

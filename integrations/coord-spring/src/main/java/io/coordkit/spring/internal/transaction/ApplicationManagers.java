@@ -1,5 +1,8 @@
-package io.coordkit.spring.internal;
+package io.coordkit.spring.internal.transaction;
 
+import io.coordkit.spring.internal.ApplicationWork;
+import io.coordkit.spring.internal.CallTraces;
+import io.coordkit.spring.internal.HookBean;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
