@@ -23,10 +23,10 @@ final class UnfinishedWork {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     /**
-     * A look reads one part after the other. So it misses work that moves to a part that it has already read, as when a
+     * A scan reads one part after the other. So it misses work that moves to a part that it has already read, as when a
      * delivery starts a saga.
      */
-    private static final int EMPTY_LOOKS = 3;
+    private static final int EMPTY_SCANS = 3;
 
     private UnfinishedWork() {}
 
@@ -36,7 +36,7 @@ final class UnfinishedWork {
         }
         long start = System.nanoTime();
         int empty = 0;
-        while (empty < EMPTY_LOOKS) {
+        while (empty < EMPTY_SCANS) {
             List<String> open = in(parts.get());
             if (open.isEmpty()) {
                 empty++;

@@ -95,8 +95,8 @@ final class Traffic {
         };
     }
 
-    private void take(int places) throws InterruptedException {
-        if (!room.tryAcquire(places, 1, TimeUnit.MINUTES)) {
+    private void take(int permits) throws InterruptedException {
+        if (!room.tryAcquire(permits, 1, TimeUnit.MINUTES)) {
             throw new IllegalStateException("A message was not delivered in a minute. The measurement is not valid");
         }
     }

@@ -42,13 +42,13 @@ final class IdProcess {
         List<String> tags = List.of(arguments).subList(3, arguments.length);
         for (int start = 0; start < STARTS; start++) {
             List<String> lines = new ArrayList<>();
-            try (Coordkit kit = patiently(() -> Coordkit.open(CoordkitConfig.fromProperties(settings)))) {
+            try (Coordkit kit = withRetries(() -> Coordkit.open(CoordkitConfig.fromProperties(settings)))) {
                 if (start == 0) {
                     awaitAll(output, Integer.parseInt(arguments[2]));
                 }
                 for (int i = 0; i < IDS; i++) {
                     for (String tag : tags) {
-                        lines.add(tag + " " + patiently(kit.ids(tag)::next));
+                        lines.add(tag + " " + withRetries(kit.ids(tag)::next));
                     }
                 }
             }
@@ -71,7 +71,7 @@ final class IdProcess {
     }
 
     /** Repeats the call while a store does not answer, because several new processes start at the same time. */
-    static <T> T patiently(Supplier<T> call) throws InterruptedException {
+    static <T> T withRetries(Supplier<T> call) throws InterruptedException {
         long giveUp = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             try {

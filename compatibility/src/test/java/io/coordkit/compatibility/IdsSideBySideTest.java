@@ -106,10 +106,10 @@ class IdsSideBySideTest {
         List<String> issued = new ArrayList<>();
 
         CoordkitConfig config = CoordkitConfig.fromProperties(properties(tags));
-        try (Coordkit kit = IdProcess.patiently(() -> Coordkit.open(config, renewals))) {
+        try (Coordkit kit = IdProcess.withRetries(() -> Coordkit.open(config, renewals))) {
             Map<String, Long> before = new TreeMap<>();
             for (String tag : tags.keySet()) {
-                before.put(tag, IdProcess.patiently(kit.ids(tag)::next));
+                before.put(tag, IdProcess.withRetries(kit.ids(tag)::next));
             }
             renewals.isShut = true;
             Patiently.await(
@@ -125,12 +125,12 @@ class IdsSideBySideTest {
                 renewals.isShut = false;
                 Patiently.await("all losses are noticed", LONG_ENOUGH, () -> renewals.lost.size() == tags.size());
                 for (String tag : tags.keySet()) {
-                    assertThat(IdProcess.patiently(kit.ids(tag)::next)).isGreaterThan(before.get(tag));
+                    assertThat(IdProcess.withRetries(kit.ids(tag)::next)).isGreaterThan(before.get(tag));
                 }
                 Files.createFile(ids(1)); // the released process begins to issue ids
                 for (int i = 0; i < 10 * IdProcess.IDS; i++) {
                     for (String tag : tags.keySet()) {
-                        issued.add(tag + " " + IdProcess.patiently(kit.ids(tag)::next));
+                        issued.add(tag + " " + IdProcess.withRetries(kit.ids(tag)::next));
                     }
                 }
                 assertThat(released.waitFor(LONG_ENOUGH)).hasValue(0);

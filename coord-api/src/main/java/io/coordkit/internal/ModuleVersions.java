@@ -40,8 +40,8 @@ public final class ModuleVersions {
     static ModuleVersions on(ClassLoader loader) {
         Map<String, Jar> jars = new TreeMap<>();
         try {
-            for (URL place : Collections.list(loader.getResources("io/coordkit/"))) {
-                if (place.openConnection() instanceof JarURLConnection connection) {
+            for (URL location : Collections.list(loader.getResources("io/coordkit/"))) {
+                if (location.openConnection() instanceof JarURLConnection connection) {
                     add(connection, jars);
                 }
             }

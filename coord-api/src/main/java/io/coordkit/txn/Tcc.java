@@ -40,9 +40,9 @@ public interface Tcc extends TxnService {
          * over. Use this if the caller must read what the transaction wrote. The outcome is the same with or without
          * the wait. By default, {@code run} does not wait.
          *
-         * @param patience the longest wait, 1 ms to 1 hour
+         * @param maxWait the longest wait, 1 ms to 1 hour
          */
-        TccCall awaitPhase2(Duration patience);
+        TccCall awaitPhase2(Duration maxWait);
 
         /**
          * Runs {@code body}, which enlists the branches. Then calls the try of all branches in parallel, decides, and

@@ -50,9 +50,9 @@ public interface TwoPhase extends TxnService {
          * over. Use this if the caller must read what the transaction wrote. The outcome is the same with or without
          * the wait. By default, {@code run} does not wait.
          *
-         * @param patience the longest wait, 1 ms to 1 hour
+         * @param maxWait the longest wait, 1 ms to 1 hour
          */
-        TwoPhaseCall awaitPhase2(Duration patience);
+        TwoPhaseCall awaitPhase2(Duration maxWait);
 
         /**
          * Makes the transaction commit in three phases. When all branches have voted yes, the coordinator tells them so

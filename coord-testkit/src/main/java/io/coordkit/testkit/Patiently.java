@@ -64,13 +64,13 @@ public final class Patiently {
      * Waits until the condition is true. Checks it at first every 10 ms, and then less often, see {@link #pause}.
      *
      * @param what describes the condition, for the message of the exception
-     * @param patience the maximum wait
+     * @param maxWait the maximum wait
      * @throws TooLate if the condition is not true in time
      */
-    public static void await(String what, Duration patience, BooleanSupplier condition) {
+    public static void await(String what, Duration maxWait, BooleanSupplier condition) {
         long began = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            TooLate.check(began + patience.toNanos(), "%s", what);
+            TooLate.check(began + maxWait.toNanos(), "%s", what);
             pause(began);
         }
     }

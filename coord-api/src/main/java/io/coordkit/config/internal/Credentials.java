@@ -49,7 +49,7 @@ public final class Credentials {
     /**
      * Reads the settings, and the password file if there is one.
      *
-     * @param keyStart what stands before the three keys, such as {@code worker-} or {@code sentinel-}; may be empty
+     * @param keyStart the prefix before the three keys, such as {@code worker-} or {@code sentinel-}; may be empty
      * @param uriUser the user in the store's URI; null or empty if there is none
      * @param uriPassword the password in the store's URI; null or empty if there is none
      * @throws ConfigurationException if the user or the password is given twice, or the file cannot be used

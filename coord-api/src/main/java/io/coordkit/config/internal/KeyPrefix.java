@@ -30,7 +30,7 @@ public final class KeyPrefix {
     /**
      * Reads the setting. {@code shop}, {@code shop:} and {@code /shop/} are the same prefix.
      *
-     * @param keyStart what stands before {@code key-prefix} in the key, such as {@code worker-}; may be empty
+     * @param keyStart the prefix before {@code key-prefix} in the key, such as {@code worker-}; may be empty
      * @throws ConfigurationException if the value is malformed
      */
     public static KeyPrefix of(Settings settings, String keyStart) {

@@ -88,9 +88,9 @@ public final class VersionConflict {
     private static Optional<String> jarWithPackage(String folder) {
         Pattern classFile = Pattern.compile(Pattern.quote(folder) + "[^/]+\\.class");
         try {
-            for (URL place :
+            for (URL location :
                     Collections.list(VersionConflict.class.getClassLoader().getResources(folder))) {
-                if (place.openConnection() instanceof JarURLConnection connection) {
+                if (location.openConnection() instanceof JarURLConnection connection) {
                     connection.setUseCaches(false); // a cached file is shared, and must not be closed
                     try (JarFile jar = connection.getJarFile()) {
                         if (jar.stream()

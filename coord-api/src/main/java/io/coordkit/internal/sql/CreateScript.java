@@ -70,7 +70,7 @@ public final class CreateScript {
         return TableScript.parse(String.join(";\n", statements(creation.table())), creation.table());
     }
 
-    /** The place on the class path of the script that creates the table. */
+    /** The location on the class path of the script that creates the table. */
     public String path() {
         return creation.script();
     }

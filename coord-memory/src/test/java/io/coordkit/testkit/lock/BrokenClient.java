@@ -82,9 +82,9 @@ final class BrokenClient implements LockClient {
 
         @Override
         public Mutex mutex(String name) {
-            int place = reversed.indexOf(name);
+            int position = reversed.indexOf(name);
             return new BrokenMutex(
-                    client.mutex(place < 0 ? name : reversed.get(reversed.size() - 1 - place)), this::face);
+                    client.mutex(position < 0 ? name : reversed.get(reversed.size() - 1 - position)), this::face);
         }
 
         private Hold face(Hold hold) {

@@ -108,8 +108,8 @@ public final class KafkaBroker implements AutoCloseable {
     }
 
     private boolean isListening() {
-        URI place = URI.create("kafka://" + address);
-        try (Socket probe = new Socket(place.getHost(), place.getPort())) {
+        URI uri = URI.create("kafka://" + address);
+        try (Socket probe = new Socket(uri.getHost(), uri.getPort())) {
             return probe.isConnected();
         } catch (IOException notYet) {
             return false;

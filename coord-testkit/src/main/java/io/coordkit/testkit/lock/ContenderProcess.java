@@ -56,13 +56,13 @@ final class ContenderProcess implements AutoCloseable {
     }
 
     /** Ends the process and returns its exit status, or -1 if it does not end in time. */
-    int end(Duration patience) throws InterruptedException {
+    int end(Duration maxWait) throws InterruptedException {
         try {
             process.getOutputStream().close();
         } catch (IOException gone) {
             // The process has already ended; its exit status shows the reason.
         }
-        return process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS) ? process.exitValue() : -1;
+        return process.waitFor(maxWait.toMillis(), TimeUnit.MILLISECONDS) ? process.exitValue() : -1;
     }
 
     /** What the process has printed, for messages. */

@@ -30,17 +30,17 @@ final class QueuedRequest {
     }
 
     /** Requests the lock, and returns when the lock is granted or the request is queued. */
-    void enter(Duration patience) throws Exception {
+    void enter(Duration maxWait) throws Exception {
         wake();
-        answered.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        answered.get(maxWait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Releases the lock. Tries again until the store has acknowledged the release. */
-    void leave(Duration patience) throws Exception {
-        long deadline = System.nanoTime() + patience.toNanos();
+    void leave(Duration maxWait) throws Exception {
+        long deadline = System.nanoTime() + maxWait.toNanos();
         while (true) {
             try {
-                candidacy.abandon().toCompletableFuture().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                candidacy.abandon().toCompletableFuture().get(maxWait.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (ExecutionException unknown) {
                 if (System.nanoTime() - deadline > 0) {

@@ -107,11 +107,11 @@ abstract class AbortRules extends ProcessRules {
 
     @Test
     final void G9_theDeadlineAborts_alsoWhileTheSagaWaitsForARepeat() throws Exception {
-        Saga<String> patient = saga(1).step(steps.local("slow")).deadline(Duration.ofDays(1));
+        Saga<String> longDeadline = saga(1).step(steps.local("slow")).deadline(Duration.ofDays(1));
         steps.on("slow", attempt -> ScriptedSteps.fail());
         steps.on("b", attempt -> ScriptedSteps.fail());
-        Sagas sagas = process(patient, "retry-first", "PT1H", "retry-max", "PT1H");
-        SagaRun waiting = sagas.start(patient, id, "");
+        Sagas sagas = process(longDeadline, "retry-first", "PT1H", "retry-max", "PT1H");
+        SagaRun waiting = sagas.start(longDeadline, id, "");
         SagaRun run = startWithADeadline(sagas, steps.local("b"), false);
         assertThat(awaitEnd(run, SagaState.COMPENSATED).abortCause()).isEqualTo("deadline");
         assertThat(effects(run.id())).containsExactlyInAnyOrder("a", "undo a");

@@ -92,14 +92,14 @@ public final class RedisSentinels implements TestService {
     private static RedisSentinels start(@Nullable TestCertificates certificates) {
         String byTls = certificates == null ? "no" : "yes";
         String[] common = {"--repl-diskless-sync-delay", "0", "--tls-replication", byTls};
-        RedisPlaces places = RedisPlaces.find(REPLICAS + 1 + SENTINELS, certificates, common);
-        RedisServer primary = RedisServer.begin(places, common);
+        RedisAddresses addresses = RedisAddresses.find(REPLICAS + 1 + SENTINELS, certificates, common);
+        RedisServer primary = RedisServer.begin(addresses, common);
         List<RedisServer> servers = new ArrayList<>(List.of(primary));
         RedisServer.awaitAll(servers);
         int port = primary.peerPort();
         for (int i = 0; i < REPLICAS; i++) {
             servers.add(RedisServer.begin(
-                    places,
+                    addresses,
                     Stream.concat(Stream.of("--replicaof", "127.0.0.1", Integer.toString(port)), Stream.of(common))
                             .toArray(String[]::new)));
         }
@@ -110,7 +110,7 @@ public final class RedisSentinels implements TestService {
                 "sentinel failover-timeout " + MASTER_NAME + " 4000",
                 "sentinel parallel-syncs " + MASTER_NAME + " 2");
         List<RedisServer> sentinels = IntStream.range(0, SENTINELS)
-                .mapToObj(i -> RedisServer.beginSentinel(places, watch))
+                .mapToObj(i -> RedisServer.beginSentinel(addresses, watch))
                 .toList();
         RedisSentinels all = new RedisSentinels(servers, sentinels);
         RedisServer.awaitAll(Stream.concat(servers.stream(), sentinels.stream()).toList());

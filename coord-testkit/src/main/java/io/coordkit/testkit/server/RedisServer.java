@@ -65,7 +65,7 @@ public final class RedisServer extends HostedServer {
      * @throws IllegalStateException if the server does not start; the message contains its output
      */
     public static RedisServer start(String... options) {
-        return ready(begin(RedisPlaces.find(1, null, options), options));
+        return ready(begin(RedisAddresses.find(1, null, options), options));
     }
 
     /**
@@ -73,7 +73,7 @@ public final class RedisServer extends HostedServer {
      * certificate from the same authority as the server's, for example {@link TestCertificates#clientKeyStore}.
      */
     public static RedisServer startTls(TestCertificates certificates, String... options) {
-        return ready(begin(RedisPlaces.find(1, certificates, options), options));
+        return ready(begin(RedisAddresses.find(1, certificates, options), options));
     }
 
     /** Starts a server like {@link #start}, but acknowledged writes are on disk. So a restart loses nothing. */
@@ -116,21 +116,21 @@ public final class RedisServer extends HostedServer {
      * TLS; see {@link #startTls}.
      */
     static List<RedisServer> startSeveral(int count, @Nullable TestCertificates certificates, String... options) {
-        RedisPlaces places = RedisPlaces.find(count, certificates, options);
-        List<RedisServer> servers = forEach(Collections.nCopies(count, options), own -> begin(places, own));
+        RedisAddresses addresses = RedisAddresses.find(count, certificates, options);
+        List<RedisServer> servers = forEach(Collections.nCopies(count, options), own -> begin(addresses, own));
         awaitAll(servers);
         return servers;
     }
 
     /** Starts a server without waiting until it is ready. */
-    static RedisServer begin(RedisPlaces places, String... options) {
-        int port = places.nextPort();
-        SharedNetwork network = places.network();
+    static RedisServer begin(RedisAddresses addresses, String... options) {
+        int port = addresses.nextPort();
+        SharedNetwork network = addresses.network();
         if (network != null) {
             List<String> common = common(port, CONTAINER_DATA, network.listenAddress());
             return inContainer(port, network, Map.of(), concat(common, options));
         }
-        TestCertificates certificates = places.certificates();
+        TestCertificates certificates = addresses.certificates();
         int tlsPort = certificates == null ? NO_TLS : FreePort.findWithBus();
         Path directory = newDirectory();
         List<String> common = common(port, data(directory), LOOPBACK);
@@ -162,16 +162,16 @@ public final class RedisServer extends HostedServer {
     }
 
     /** Starts a sentinel with the given configuration lines, without waiting until it is ready. */
-    static RedisServer beginSentinel(RedisPlaces places, List<String> configuration) {
-        int port = places.nextPort();
-        SharedNetwork network = places.network();
+    static RedisServer beginSentinel(RedisAddresses addresses, List<String> configuration) {
+        int port = addresses.nextPort();
+        SharedNetwork network = addresses.network();
         if (network != null) {
             String file = CONTAINER_DATA + "/sentinel.conf";
             List<String> lines = sentinelLines(port, CONTAINER_DATA, network.listenAddress());
             lines.addAll(configuration);
             return inContainer(port, network, Map.of(file, String.join("\n", lines) + "\n"), file, "--sentinel");
         }
-        TestCertificates certificates = places.certificates();
+        TestCertificates certificates = addresses.certificates();
         int tlsPort = certificates == null ? NO_TLS : FreePort.find();
         Path directory = newDirectory();
         Path file = directory.resolve("sentinel.conf");

@@ -43,7 +43,7 @@ public final class Servers implements AutoCloseable {
 
     private final boolean mayBeGiven;
     private final Supplier<ServerSources> sources;
-    private final Deque<Runnable> endings = new ArrayDeque<>();
+    private final Deque<Runnable> closers = new ArrayDeque<>();
     private final Lazy<RedisServer> redis = one(ServerKind.REDIS, RedisServer::given, RedisServer::start);
     private final Lazy<RedisSentinels> redisSentinels = new Lazy<>(
             () -> several(ServerKind.REDIS, "SENTINELS", 3, RedisSentinels::given, RedisSentinels::start),
@@ -164,13 +164,13 @@ public final class Servers implements AutoCloseable {
     /** Ends all started servers, the latest first. Does nothing for servers from {@link #shared}. Idempotent. */
     @Override
     public synchronized void close() {
-        while (this != SHARED && !endings.isEmpty()) {
-            endings.pop().run();
+        while (this != SHARED && !closers.isEmpty()) {
+            closers.pop().run();
         }
     }
 
     private synchronized void endWith(Runnable ending) {
-        endings.push(ending);
+        closers.push(ending);
     }
 
     private <S extends TestServer> Lazy<S> one(ServerKind kind, Function<String, S> given, Supplier<S> start) {

@@ -199,7 +199,7 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         }
 
         @Override
-        public TccCall awaitPhase2(Duration patience) {
+        public TccCall awaitPhase2(Duration maxWait) {
             return this;
         }
 

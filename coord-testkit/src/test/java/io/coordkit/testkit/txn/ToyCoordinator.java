@@ -167,7 +167,7 @@ final class ToyCoordinator implements Tcc {
         TxnNames.gid(gid);
         return new TccCall() {
             private Duration timeout = Duration.ofSeconds(10);
-            private Duration patience = Duration.ZERO;
+            private Duration maxWait = Duration.ZERO;
 
             @Override
             public TccCall timeout(Duration newTimeout) {
@@ -179,8 +179,8 @@ final class ToyCoordinator implements Tcc {
             }
 
             @Override
-            public TccCall awaitPhase2(Duration newPatience) {
-                patience = newPatience;
+            public TccCall awaitPhase2(Duration newMaxWait) {
+                maxWait = newMaxWait;
                 return this;
             }
 
@@ -191,7 +191,7 @@ final class ToyCoordinator implements Tcc {
                     return new Outcome.Joined<>(outer.gid(), join(gid, body, outer));
                 }
                 Outcome<T> outcome = ToyCoordinator.this.run(gid, timeout, body);
-                long end = System.nanoTime() + patience.toNanos();
+                long end = System.nanoTime() + maxWait.toNanos();
                 while (fault != T64_DOES_NOT_AWAIT
                         && System.nanoTime() < end
                         && log.status(gid)

@@ -67,8 +67,8 @@ final class Segment extends AtomicLong {
         return passes;
     }
 
-    long id(long place) {
-        return first + place;
+    long id(long offset) {
+        return first + offset;
     }
 
     long size() {
@@ -85,7 +85,7 @@ final class Segment extends AtomicLong {
 
     /** Claims all remaining ids and returns them. Empty if there are none. */
     Optional<IdRange> drain() {
-        long place = getAndSet(MAX_SIZE);
-        return place < size ? Optional.of(new IdRange(first + place, first + size)) : Optional.empty();
+        long offset = getAndSet(MAX_SIZE);
+        return offset < size ? Optional.of(new IdRange(first + offset, first + size)) : Optional.empty();
     }
 }

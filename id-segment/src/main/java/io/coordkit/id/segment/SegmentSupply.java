@@ -76,22 +76,22 @@ final class SegmentSupply {
     /** Returns the next id. Almost all calls use only this short method, so the compiler can inline it. */
     long next() {
         Segment segment = current;
-        long place = segment.claim(1);
-        return segment.needsNoCheck(place + 1) ? segment.id(place) : nextWithCheck(segment, place);
+        long offset = segment.claim(1);
+        return segment.needsNoCheck(offset + 1) ? segment.id(offset) : nextWithCheck(segment, offset);
     }
 
     private long nextWithCheck(Segment claimedFrom, long claimed) {
         Segment segment = claimedFrom;
-        long place = claimed;
-        if (place >= segment.size()) {
+        long offset = claimed;
+        if (offset >= segment.size()) {
             long deadline = deadline();
-            while (place >= segment.size()) {
+            while (offset >= segment.size()) {
                 segment = awaitSegment(deadline);
-                place = segment.claim(1);
+                offset = segment.claim(1);
             }
         }
-        checkSupply(segment, place + 1);
-        return segment.id(place);
+        checkSupply(segment, offset + 1);
+        return segment.id(offset);
     }
 
     /**
@@ -114,14 +114,14 @@ final class SegmentSupply {
         Segment segment = current;
         for (int filled = from; filled < ids.length; ) {
             int wanted = ids.length - filled;
-            long place = segment.claim(wanted);
-            if (place >= segment.size()) {
+            long offset = segment.claim(wanted);
+            if (offset >= segment.size()) {
                 segment = awaitSegment(deadline());
                 continue;
             }
-            int got = (int) Math.min(wanted, segment.size() - place);
-            checkSupply(segment, place + got);
-            ascend(ids, filled, got, segment.id(place));
+            int got = (int) Math.min(wanted, segment.size() - offset);
+            checkSupply(segment, offset + got);
+            ascend(ids, filled, got, segment.id(offset));
             filled += got;
         }
     }

@@ -75,18 +75,18 @@ final class StripedIds implements PrefetchedIds {
         }
         Segment segment = supply.current();
         int size = blockSize(segment);
-        long place = segment.claim(size);
-        if (place >= segment.size()) {
+        long offset = segment.claim(size);
+        if (offset >= segment.size()) {
             long deadline = supply.deadline();
-            while (place >= segment.size()) {
+            while (offset >= segment.size()) {
                 segment = supply.awaitSegment(deadline);
                 size = blockSize(segment);
-                place = segment.claim(size);
+                offset = segment.claim(size);
             }
         }
-        long end = Math.min(place + size, segment.size());
+        long end = Math.min(offset + size, segment.size());
         supply.checkSupply(segment, end);
-        block.next = segment.id(place);
+        block.next = segment.id(offset);
         block.end = segment.id(end);
     }
 

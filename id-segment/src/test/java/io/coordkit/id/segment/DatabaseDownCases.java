@@ -79,9 +79,9 @@ abstract class DatabaseDownCases {
         String url = server.createDatabase("down" + databases.incrementAndGet());
         SqlRangeOptions ranges = SqlRangeOptions.DEFAULTS.withStep(STEP).withTable(SqlRangeTable.AUTO_INCREMENT);
         createTables(url, ranges);
-        String impatient = url.replace("connectTimeout=10000", "connectTimeout=500&socketTimeout=500");
+        String withShortTimeouts = url.replace("connectTimeout=10000", "connectTimeout=500&socketTimeout=500");
         try (RangeAllocator allocator =
-                        Patiently.open(() -> SqlRangeAllocator.connect(impatient, new Properties(), ranges));
+                        Patiently.open(() -> SqlRangeAllocator.connect(withShortTimeouts, new Properties(), ranges));
                 FailureCount counted = new FailureCount(allocator);
                 IdGenerator ids = SegmentIds.over(
                         "order", counted, SegmentOptions.DEFAULTS.withPatience(MAX_WAIT), events::add)) {

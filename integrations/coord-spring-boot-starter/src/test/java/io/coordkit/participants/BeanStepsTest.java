@@ -106,15 +106,15 @@ class BeanStepsTest {
         ParticipantType<List<Warehouse.Line>, Warehouse.Price> prices = participants.type(
                 "prices", new ParameterizedTypeReference<>() {}, new ParameterizedTypeReference<>() {});
         Tcc tcc = application.getBean(Tcc.class);
-        Duration patience = Duration.ofMinutes(1);
+        Duration maxWait = Duration.ofMinutes(1);
 
         Warehouse.Price price = tcc.begin(calls.gid())
-                .timeout(patience)
-                .awaitPhase2(patience)
+                .timeout(maxWait)
+                .awaitPhase2(maxWait)
                 .run(tx -> tx.call(prices, List.of(new Warehouse.Line("tea", 3))))
                 .orElseThrow();
         Outcome<?> tooMany = tcc.begin("too-many")
-                .timeout(patience)
+                .timeout(maxWait)
                 .run(tx -> tx.call(prices, List.of(new Warehouse.Line("tea", 11))));
 
         assertThat(price).isEqualTo(new Warehouse.Price(300, LocalDate.of(2030, 1, 2)));

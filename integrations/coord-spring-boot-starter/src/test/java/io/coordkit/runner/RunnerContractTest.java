@@ -65,7 +65,7 @@ class RunnerContractTest {
     /** The rules share two applications, because two rules close theirs. */
     private Stream<DynamicTest> tests(Stack stack, Server server) {
         Supplier<Shop> usual = () -> new Shop(stack, server);
-        Supplier<Shop> impatient =
+        Supplier<Shop> withShortTimeouts =
                 () -> new Shop(stack, server, server.create(), server.socketTimeout(Rules.LIMIT), Map.of());
         String of = " " + stack + " " + server;
         return Stream.of(
@@ -78,8 +78,8 @@ class RunnerContractTest {
                 test("U7_foreignTransaction" + of, usual, Rules::foreignTransaction),
                 test("U8_commitsAndEscapes" + of, usual, Rules::commitsAndEscapes),
                 closing("U9_shutdown" + of, usual, Rules::shutdown),
-                test("U10_slowStatement" + of, impatient, Rules::slowStatement),
-                closing("U11_lateAfterShutdown" + of, impatient, Rules::lateAfterShutdown));
+                test("U10_slowStatement" + of, withShortTimeouts, Rules::slowStatement),
+                closing("U11_lateAfterShutdown" + of, withShortTimeouts, Rules::lateAfterShutdown));
     }
 
     private Shop shop(Supplier<Shop> opener) {

@@ -26,7 +26,7 @@ import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.security.core.context.SecurityContextHolder;
 
-/** The place of the lock among the other advice of a method. */
+/** The position of the lock among the other advice of a method. */
 class LockedOrderTest {
     @AfterEach
     void logOut() {

@@ -47,8 +47,8 @@ record TransactionalTcc(Tcc tcc, OpenInView view) implements Tcc {
         }
 
         @Override
-        public TccCall awaitPhase2(Duration patience) {
-            return new Call(tcc, view, gid, call.awaitPhase2(patience));
+        public TccCall awaitPhase2(Duration maxWait) {
+            return new Call(tcc, view, gid, call.awaitPhase2(maxWait));
         }
 
         @Override

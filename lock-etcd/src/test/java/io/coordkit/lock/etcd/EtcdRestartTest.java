@@ -63,9 +63,9 @@ class EtcdRestartTest {
 
     @Test
     void hold_survivesShortRestart() throws Exception {
-        try (LockClient patient = connect(ofSeconds(60));
+        try (LockClient withLongTtl = connect(ofSeconds(60));
                 LockClient other = connect(ofSeconds(60))) {
-            Hold held = patient.mutex("sku").acquire(PATIENCE);
+            Hold held = withLongTtl.mutex("sku").acquire(PATIENCE);
             CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
             assertThat(Patiently.tryAcquire(other.mutex("sku"), ofSeconds(1))).isEmpty();
             server.kill9();

@@ -30,7 +30,7 @@ local function pass_on(lock, queue, gives)
       local channel = ARGV[1] .. string.match(waiter, '^[^:]+')
       local value = gives and turn == 1 and waiter .. ' ' .. next_grant(time, KEYS[#KEYS])
       local listeners = redis.pcall('PUBLISH', channel, value or waiter) -- sent when the script has ended
-      if type(listeners) ~= 'number' then -- the waiter keeps its place, and finds the free lock when it asks again
+      if type(listeners) ~= 'number' then -- the waiter keeps its position, and finds the free lock when it asks again
         refusal = listeners.err
         redis.call('ZADD', queue, head[2], waiter)
         if redis.call('PTTL', queue) < 0 then

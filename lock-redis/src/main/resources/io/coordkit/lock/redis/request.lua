@@ -23,7 +23,7 @@ if held then
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   local expiry = ARGV[3] == '1' and redis.call('ZSCORE', KEYS[3], ARGV[1])
-  if not expiry or expiry - now < ARGV[2] / 2 then -- a candidate that asks more often keeps its place in the queue
+  if not expiry or expiry - now < ARGV[2] / 2 then -- a candidate that asks more often keeps its position in the queue
     expiry = now + ARGV[2]
     redis.call('ZADD', KEYS[3], string.format('%.0f', expiry), ARGV[1])
   end

@@ -15,7 +15,7 @@ for i = 1, #ARGV - 1 do
   local first = 5 * (i - 1)
   local candidate, grant = string.match(ARGV[i + 1], '^(%S+) (%d+)$')
   local alive = redis.call('ZSCORE', KEYS[first + 2], candidate)
-  -- If a holder has lost its place, a late copy of its request can queue it again. It then waits or has another grant.
+  -- If a holder has lost its position, a late copy of its request can queue it again. It then waits or has another grant.
   if alive and tonumber(alive) >= now and redis.call('ZSCORE', KEYS[first + 1], candidate)
       and not redis.call('ZSCORE', KEYS[first + 4], candidate)
       and redis.call('HGET', KEYS[first + 5], 'grant') == grant then

@@ -13,8 +13,8 @@ for _, dead in ipairs(redis.call('ZRANGEBYSCORE', KEYS[2], '-inf', string.format
   remove(dead)
 end
 
-local place = redis.call('ZSCORE', KEYS[1], candidate)
-if not place then
+local position = redis.call('ZSCORE', KEYS[1], candidate)
+if not position then
   local writer, reason = unpack(redis.call('HMGET', KEYS[5], 'writer', '!' .. candidate))
   local revoked_until = reason and redis.call('ZSCORE', KEYS[2], '!' .. candidate)
   if revoked_until then -- a late copy of the request must not undo a forced release
@@ -24,18 +24,18 @@ if not place then
     redis.call('HSET', KEYS[5], 'writer', '') -- it needs a new grant, because others may have had the lock since
   end
   local last = redis.call('ZRANGE', KEYS[1], -1, -1, 'WITHSCORES')
-  place = #last == 0 and 1 or last[2] + 1
-  redis.call('ZADD', KEYS[1], place, candidate)
+  position = #last == 0 and 1 or last[2] + 1
+  redis.call('ZADD', KEYS[1], position, candidate)
   if writes then
-    redis.call('ZADD', KEYS[3], place, candidate)
+    redis.call('ZADD', KEYS[3], position, candidate)
   end
 end
 redis.call('ZADD', KEYS[2], string.format('%.0f', now + ttl), candidate)
 
 local ahead = redis.call('ZRANGE', writes and KEYS[1] or KEYS[3], 0, 0, 'WITHSCORES')
 local answer
-if #ahead > 0 and tonumber(ahead[2]) < tonumber(place) then
-  redis.call('ZADD', KEYS[4], place, candidate)
+if #ahead > 0 and tonumber(ahead[2]) < tonumber(position) then
+  redis.call('ZADD', KEYS[4], position, candidate)
   answer = {0, string.format('%.0f', redis.call('ZSCORE', KEYS[2], ahead[1]) - now)}
 else
   redis.call('ZREM', KEYS[4], candidate)

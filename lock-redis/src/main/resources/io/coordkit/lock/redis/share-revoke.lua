@@ -1,5 +1,5 @@
 -- Puts '!' before a holder's entry in the queue of a read-write lock. The holder can then no longer renew the entry,
--- whatever its version of Coordkit. The entry keeps its place until the holder releases it or its TTL has passed.
+-- whatever its version of Coordkit. The entry keeps its position until the holder releases it or its TTL has passed.
 -- KEYS  the first five keys of share-request.lua
 -- ARGV  1 id of the holder's lock request, 2 reason
 -- Returns {1} if that request held the lock, else {0}

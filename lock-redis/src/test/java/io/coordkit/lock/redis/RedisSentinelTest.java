@@ -31,14 +31,14 @@ class RedisSentinelTest {
     @Test
     void failover_keepsHoldsOrReportsThemLost_andServesWaiters() throws Exception {
         try (Servers own = Servers.own();
-                LockClient patient = connect(own, LONG_TTL);
+                LockClient withLongTtl = connect(own, LONG_TTL);
                 LockClient hasty = connect(own, SHORT_TTL);
                 LockClient others = connect(own, SHORT_TTL)) {
             RedisSentinels redis = own.redisSentinels();
             RedisServer first = redis.primary();
             List<RedisServer> replicas = redis.replicas();
 
-            Hold kept = patient.mutex("kept").acquire(PATIENCE);
+            Hold kept = withLongTtl.mutex("kept").acquire(PATIENCE);
             Hold expiring = hasty.mutex("expiring").acquire(PATIENCE);
             CountDownLatch expired = new CountDownLatch(1);
             expiring.onLost(expired::countDown);
@@ -49,7 +49,7 @@ class RedisSentinelTest {
 
             replicas.forEach(RedisServer::pause);
             first.command("CLIENT", "KILL", "TYPE", "replica"); // otherwise the writes wait in the replicas' sockets
-            Hold vanishing = patient.mutex("vanishing").acquire(PATIENCE);
+            Hold vanishing = withLongTtl.mutex("vanishing").acquire(PATIENCE);
             CountDownLatch vanished = new CountDownLatch(1);
             vanishing.onLost(vanished::countDown);
             long killedAt = System.nanoTime();

@@ -24,7 +24,7 @@ record NodeVote(int node, String candidate, long value, Duration left, int waite
      * Returns the votes for one lock that agree with most other votes.
      *
      * @param replies the replies of {@code admin-inspect.lua}, by the number of the node
-     * @param lock the place of the lock in these replies, from 0
+     * @param lock the position of the lock in these replies, from 0
      */
     static List<NodeVote> leading(Map<Integer, List<Object>> replies, int lock) {
         return replies.entrySet().stream()

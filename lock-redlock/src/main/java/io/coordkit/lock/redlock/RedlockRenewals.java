@@ -91,24 +91,24 @@ final class RedlockRenewals {
      * Counts a node's answer for one lock.
      *
      * @param reply of the script {@code renew.lua} or {@code keep.lua}; null if the call has failed
-     * @param place where the reply has the answer for this lock
+     * @param position where the reply has the answer for this lock
      */
     static Vote count(
             MajorityCount majorityCount,
             RedlockNode node,
             @Nullable List<Object> reply,
-            int place,
+            int position,
             @Nullable Throwable failure) {
         if (reply == null) {
             majorityCount.unknown(node, failure == null ? RedisFailure.SILENCE : RedisFailure.reason(failure));
         } else if (NodeAnswer.code(reply) != 1) {
             majorityCount.refused(node, NodeAnswer.refusal(reply));
-        } else if (reply.get(place) instanceof String reason) {
+        } else if (reply.get(position) instanceof String reason) {
             majorityCount.refused(node, "it was released by force: " + reason);
-        } else if (NodeAnswer.number(reply, place) == 1) {
+        } else if (NodeAnswer.number(reply, position) == 1) {
             majorityCount.done();
             return Vote.KEPT;
-        } else if (NodeAnswer.number(reply, place) == 2) {
+        } else if (NodeAnswer.number(reply, position) == 2) {
             majorityCount.refused(node, "it has voted for another holder");
         } else {
             majorityCount.refused(node, "its vote is gone: expired, deleted or lost in a restart");

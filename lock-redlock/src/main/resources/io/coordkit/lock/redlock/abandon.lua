@@ -29,7 +29,7 @@ for _ = 1, ARGV[3] do
   end
   local client = string.match(head[1], '^[^:]+')
   local listeners = redis.pcall('PUBLISH', ARGV[2] .. client, head[1])
-  if type(listeners) ~= 'number' then -- the waiter keeps its place, and finds the free lock when it asks again
+  if type(listeners) ~= 'number' then -- the waiter keeps its position, and finds the free lock when it asks again
     redis.call('ZADD', KEYS[2], head[2], head[1])
     if redis.call('PTTL', KEYS[2]) < 0 then
       redis.call('PEXPIREAT', KEYS[2], head[2])

@@ -21,7 +21,7 @@ if held and string.sub(held, 1, string.len(ARGV[3]) + 1) ~= ARGV[3] .. ' ' then
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   local expiry = redis.call('ZSCORE', KEYS[4], ARGV[3])
-  if not expiry or expiry - now < ARGV[5] / 2 then -- a candidate that asks more often keeps its place in the queue
+  if not expiry or expiry - now < ARGV[5] / 2 then -- a candidate that asks more often keeps its position in the queue
     redis.call('ZADD', KEYS[4], string.format('%.0f', now + ARGV[5]), ARGV[3])
   end
   if redis.call('PTTL', KEYS[4]) < tonumber(ARGV[5]) then -- never shortened, because another waiter's TTL may be longer

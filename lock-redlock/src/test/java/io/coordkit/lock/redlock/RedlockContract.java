@@ -27,7 +27,7 @@ abstract class RedlockContract extends LockBackendContract {
 
     @Override
     protected LockBackend openBackend() {
-        return nodes().openBackendPatiently();
+        return nodes().openBackendWithRetries();
     }
 
     @Override

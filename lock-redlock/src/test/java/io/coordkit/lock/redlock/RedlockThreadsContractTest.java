@@ -28,7 +28,7 @@ class RedlockThreadsContractTest extends LockThreadsContract {
 
     @Override
     protected LockBackend openBackend() {
-        return nodes.openBackendPatiently();
+        return nodes.openBackendWithRetries();
     }
 
     @Test

@@ -40,7 +40,7 @@ class RedlockVoteTest {
     @BeforeAll
     static void start() {
         nodes = TestNodes.startReady(3, OPTIONS);
-        backend = nodes.openBackendPatiently();
+        backend = nodes.openBackendWithRetries();
     }
 
     @AfterAll

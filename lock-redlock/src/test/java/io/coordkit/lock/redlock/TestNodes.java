@@ -117,7 +117,7 @@ final class TestNodes implements AutoCloseable {
     }
 
     /** As {@link #openBackend}, but retried for a minute, because all nodes may be late on a busy machine. */
-    RedlockLockBackend openBackendPatiently() {
+    RedlockLockBackend openBackendWithRetries() {
         return Patiently.open(this::openBackend);
     }
 

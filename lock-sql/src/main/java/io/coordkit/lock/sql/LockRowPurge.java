@@ -84,11 +84,11 @@ final class LockRowPurge {
             log.warn(
                     "{}: old rows of table {} cannot be deleted: {}. Locks work, but the table keeps a row for each"
                             + " name. Grant the account the right DELETE on this table",
-                    database.place(),
+                    database.label(),
                     rows.table(),
                     SqlFailureKind.reason(failure));
         } else {
-            log.debug("{}: old rows of locks were not deleted; next attempt in some hours", database.place(), failure);
+            log.debug("{}: old rows of locks were not deleted; next attempt in some hours", database.label(), failure);
         }
     }
 }

@@ -79,7 +79,7 @@ final class ReleaseListener {
                 throw e;
             }
         } catch (SQLException | RuntimeException e) { // the probe's calls throw unchecked exceptions
-            log.debug("{}: listening for released locks failed; waiters poll meanwhile", database.place(), e);
+            log.debug("{}: listening for released locks failed; waiters poll meanwhile", database.label(), e);
             isProbed = false;
             return false;
         }
@@ -91,7 +91,7 @@ final class ReleaseListener {
             failedProbes = 0; // otherwise each short fault would lengthen the pause after the next one
         } else {
             if (failedProbes++ == 0) {
-                log.info("{} delivers no notifications, so waiters poll for their locks", database.place());
+                log.info("{} delivers no notifications, so waiters poll for their locks", database.label());
             }
             probeAt = System.nanoTime() + NEXT_PROBE.after(failedProbes).toNanos();
         }

@@ -118,7 +118,7 @@ final class SqlAdmin implements AdminBackend {
                 .thenApply(wasHeld -> {
                     if (!wasHeld && attempts.get() > 1) {
                         throw BackendUnreachableException.outcomeUnknown(
-                                database.place() + " did not confirm the forced release. " + holder.holder()
+                                database.label() + " did not confirm the forced release. " + holder.holder()
                                         + " no longer has the lock",
                                 null);
                     }

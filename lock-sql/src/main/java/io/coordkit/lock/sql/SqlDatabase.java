@@ -31,9 +31,9 @@ final class SqlDatabase implements AutoCloseable {
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(10);
     private static final StatementTimeouts LIMITS = StatementTimeouts.atMost(SqlLockCalls.ANSWER_TIMEOUT);
     private static final String NAME = "coordkit-lock-sql";
-    private static final String PLACE = "Lock database";
+    private static final String LABEL = "Lock database";
 
-    private final String place;
+    private final String label;
     private final LockRows rows;
     private final SqlExecutor statements;
     private final SqlExecutor renewing;
@@ -43,17 +43,17 @@ final class SqlDatabase implements AutoCloseable {
     private final LockRowPurge rowPurge;
     private final Runnable onClose;
 
-    private SqlDatabase(SqlClient client, LockRows rows, String place, Runnable onClose) {
-        this.place = place;
+    private SqlDatabase(SqlClient client, LockRows rows, String label, Runnable onClose) {
+        this.label = label;
         this.rows = rows;
         this.statements = client.sqlExecutor(ConnectionUse.STATEMENTS, LIMITS);
         this.renewing = client.sqlExecutor(ConnectionUse.RENEWALS, LIMITS);
-        this.calls = new SqlLockCalls(client.executor(NAME, MOST_CONNECTIONS - 3), place, SqlFailureKind::isContention);
+        this.calls = new SqlLockCalls(client.executor(NAME, MOST_CONNECTIONS - 3), label, SqlFailureKind::isContention);
         this.renewals = new SqlRenewals(
                 rows,
                 renewing,
-                new SqlLockCalls(client.executor(NAME + "-renewals", 1), place, SqlFailureKind::isContention),
-                new SqlLockCalls(client.executor(NAME + "-locked-rows", 1), place, SqlFailureKind.CONFLICT::equals));
+                new SqlLockCalls(client.executor(NAME + "-renewals", 1), label, SqlFailureKind::isContention),
+                new SqlLockCalls(client.executor(NAME + "-locked-rows", 1), label, SqlFailureKind.CONFLICT::equals));
         this.waiters = new SqlWakeups(this, rows, statements, client.threads());
         this.rowPurge = new LockRowPurge(this, rows.old(), client.threads());
         this.onClose = onClose;
@@ -67,11 +67,11 @@ final class SqlDatabase implements AutoCloseable {
      * @throws io.coordkit.BackendUnreachableException if the database does not answer
      */
     static SqlDatabase open(DataSource source, Optional<String> schema, Runnable onClose) {
-        return open(source, schema, PartContext.alone(), PLACE, onClose);
+        return open(source, schema, PartContext.alone(), LABEL, onClose);
     }
 
     static SqlDatabase open(DataSource source, Optional<String> schema, PartContext context) {
-        return open(source, schema, context, PLACE, () -> {});
+        return open(source, schema, context, LABEL, () -> {});
     }
 
     /** As {@link #open}, with a connection pool of its own. */
@@ -80,12 +80,12 @@ final class SqlDatabase implements AutoCloseable {
     }
 
     static SqlDatabase connect(String url, DriverLogin login, Optional<String> schema, PartContext context) {
-        String place = PLACE + " " + JdbcUrl.place(url);
+        String label = LABEL + " " + JdbcUrl.place(url);
         UrlSource source = new UrlSource(
                 context.isReadOnly() ? UrlSource.existing(url) : url, login, CONNECT_TIMEOUT, SOCKET_TIMEOUT);
-        OwnPool pool = OwnPool.open(source, NAME, MOST_CONNECTIONS, CONNECT_TIMEOUT, place);
+        OwnPool pool = OwnPool.open(source, NAME, MOST_CONNECTIONS, CONNECT_TIMEOUT, label);
         try {
-            return open(pool, schema, context, place, pool::close);
+            return open(pool, schema, context, label, pool::close);
         } catch (Throwable e) {
             pool.close();
             throw e;
@@ -93,20 +93,20 @@ final class SqlDatabase implements AutoCloseable {
     }
 
     private static SqlDatabase open(
-            DataSource source, Optional<String> schema, PartContext context, String place, Runnable onClose) {
-        SqlClient client = new SqlClient(source, place, context);
+            DataSource source, Optional<String> schema, PartContext context, String label, Runnable onClose) {
+        SqlClient client = new SqlClient(source, label, context);
         LockRows rows = context.isReadOnly()
                 ? client.inspect(schema, LockRows::prepare)
                 : client.start(schema, LockRows::prepare);
-        SqlDatabase database = new SqlDatabase(client, rows, place, onClose);
+        SqlDatabase database = new SqlDatabase(client, rows, label, onClose);
         database.renewing.reserve(); // first, because renewals keep a connection of any pool, and that one must count
         database.statements.reserve();
         return database;
     }
 
     /** The name of the database, as the beginning of messages. */
-    String place() {
-        return place;
+    String label() {
+        return label;
     }
 
     LockRows rows() {

@@ -20,7 +20,7 @@ final class SqlLockCalls implements AutoCloseable {
     private static final Duration REPEAT_FOR = Duration.ofSeconds(3);
 
     private final Executor threads;
-    private final String place;
+    private final String label;
     private final SqlRetryPolicy repeats;
     private final CallTimeouts timeouts = new CallTimeouts(ANSWER_TIMEOUT);
     private volatile boolean closed;
@@ -28,15 +28,15 @@ final class SqlLockCalls implements AutoCloseable {
     /**
      * All work on locks is idempotent, so it also runs again if its connection was lost.
      *
-     * @param place the name of the database, as the beginning of messages
+     * @param label the name of the database, as the beginning of messages
      * @param repeatAfter the other failures after which work runs again
      */
-    SqlLockCalls(Executor threads, String place, Predicate<SqlFailureKind> repeatAfter) {
+    SqlLockCalls(Executor threads, String label, Predicate<SqlFailureKind> repeatAfter) {
         Predicate<SqlFailureKind> after = repeatAfter.or(SqlFailureKind.LOST_CONNECTION::equals);
         this.repeats = new SqlRetryPolicy(
                 REPEAT_FOR, 1, e -> !(e instanceof NoConnectionException) && after.test(SqlFailureKind.of(e)));
         this.threads = threads;
-        this.place = place;
+        this.label = label;
     }
 
     /**
@@ -45,7 +45,7 @@ final class SqlLockCalls implements AutoCloseable {
      */
     <T> CompletableFuture<T> call(SqlExecutor executor, SqlExecutor.Work<T> work) {
         if (closed) {
-            return CompletableFuture.failedFuture(new BackendUnreachableException(place + " is closed", null));
+            return CompletableFuture.failedFuture(new BackendUnreachableException(label + " is closed", null));
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
         threads.execute(() -> {
@@ -60,7 +60,7 @@ final class SqlLockCalls implements AutoCloseable {
 
     private BackendUnreachableException noAnswer() {
         return new BackendUnreachableException(
-                place + " did not answer within " + ANSWER_TIMEOUT + ", or its connection pool had no free connection",
+                label + " did not answer within " + ANSWER_TIMEOUT + ", or its connection pool had no free connection",
                 null);
     }
 

@@ -154,7 +154,7 @@ final class SqlWakeups implements AutoCloseable {
         } catch (CompletionException e) {
             // The waiters repeat their requests, which then report the failure to their callers.
             waiting.values().forEach(SqlRequest::wake);
-            log.debug("{}: looking for released locks failed and is repeated", database.place(), e);
+            log.debug("{}: looking for released locks failed and is repeated", database.label(), e);
             pollSoon();
             loop.pause(AFTER_FAILURE);
         }
@@ -218,11 +218,11 @@ final class SqlWakeups implements AutoCloseable {
             }
         }
         long now = System.nanoTime();
-        List<SqlRequest> impatient = waiting.values().stream()
+        List<SqlRequest> overdue = waiting.values().stream()
                 .filter(each -> now - each.waitsSince() >= LONG_WAIT.toNanos())
                 .toList();
-        rows.reserve(sql, impatient, taken);
-        for (SqlRequest each : impatient) {
+        rows.reserve(sql, overdue, taken);
+        for (SqlRequest each : overdue) {
             // The reservation of a waiter that has left meanwhile would only keep others from a free lock.
             if (!waiting.containsKey(each.ticket())) {
                 rows.endReservation(sql, each);

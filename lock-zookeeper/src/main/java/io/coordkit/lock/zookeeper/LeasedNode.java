@@ -17,7 +17,7 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * The node of a lock with a lease. It replaces the ephemeral node of the request that got the lock, at the same place
+ * The node of a lock with a lease. It replaces the ephemeral node of the request that got the lock, at the same position
  * in the queue. It is persistent, so the lock does not depend on the client's session.
  *
  * <p>The node's name contains the time when the lease ends, by the clock of ZooKeeper's leader. ZooKeeper does not

@@ -61,7 +61,7 @@ final class Nodes {
         String shared = ZooKeeperPaths.sharedQueue(name);
         Stream.concat(
                         queue(curator, name).stream().limit(1).map(holder -> ZooKeeperPaths.queue(name) + "/" + holder),
-                        children(curator, shared).stream().map(place -> shared + "/" + place))
+                        children(curator, shared).stream().map(entry -> shared + "/" + entry))
                 .forEach(path -> delete(curator, path));
     }
 

@@ -68,7 +68,7 @@ class ZooKeeperLostReplyTest {
             Candidacy mine = requestInExistingQueue(backend, "found");
             String created = createWithLostReply(mine, "found");
             proxy.resetConnections();
-            Answer answer = patiently(mine);
+            Answer answer = withRetries(mine);
             assertThat(Nodes.queue(admin, "found")).containsExactly(created);
             Stat stat = admin.checkExists().forPath(ZooKeeperPaths.queue("found") + "/" + created);
             assertThat(answer).isInstanceOf(Answer.Granted.class);
@@ -86,7 +86,7 @@ class ZooKeeperLostReplyTest {
             Nodes.await("it is gone", () -> Nodes.queue(admin, "given up").isEmpty());
             answer(mine.abandon());
             Candidacy next = backend.stand("given up", SESSION, () -> {});
-            assertThat(patiently(next)).isInstanceOf(Answer.Granted.class);
+            assertThat(withRetries(next)).isInstanceOf(Answer.Granted.class);
         }
     }
 
@@ -99,7 +99,7 @@ class ZooKeeperLostReplyTest {
             proxy.resetConnections();
             Nodes.await("it is granted", () -> {
                 try {
-                    return patiently(mine) instanceof Answer.Granted;
+                    return withRetries(mine) instanceof Answer.Granted;
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
@@ -115,12 +115,12 @@ class ZooKeeperLostReplyTest {
     void leaseWithLostReply_isDeletedByTheRelease() throws Exception {
         try (LockBackend backend = backend()) {
             Candidacy mine = requestInExistingQueue(backend, "leased");
-            assertThat(patiently(mine)).isInstanceOf(Answer.Granted.class);
+            assertThat(withRetries(mine)).isInstanceOf(Answer.Granted.class);
             answer(mine.keepFor(Duration.ofHours(1)));
             proxy.refuse(true);
             assertThatThrownBy(() -> answer(mine.request())).isInstanceOf(ExecutionException.class);
             proxy.refuse(false);
-            assertThat(patiently(mine)).isInstanceOf(Answer.Granted.class);
+            assertThat(withRetries(mine)).isInstanceOf(Answer.Granted.class);
             answer(mine.abandon());
             assertThat(Nodes.queue(admin, "leased")).isEmpty();
         }
@@ -132,7 +132,7 @@ class ZooKeeperLostReplyTest {
         try (LockBackend backend =
                 ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + proxy.address()), ttl, Settings.NONE)) {
             proxy.silenceConnections();
-            assertThat(patiently(backend.stand("silent", ttl, () -> {}))).isInstanceOf(Answer.Granted.class);
+            assertThat(withRetries(backend.stand("silent", ttl, () -> {}))).isInstanceOf(Answer.Granted.class);
         }
     }
 
@@ -179,7 +179,7 @@ class ZooKeeperLostReplyTest {
         return Nodes.queue(admin, name).get(0);
     }
 
-    private static Answer patiently(Candidacy request) throws Exception {
+    private static Answer withRetries(Candidacy request) throws Exception {
         Answer[] given = new Answer[1];
         Nodes.await("an answer", () -> {
             try {

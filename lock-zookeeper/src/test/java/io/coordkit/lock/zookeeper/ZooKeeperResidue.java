@@ -56,7 +56,7 @@ final class ZooKeeperResidue {
         List<String> nodes = new ArrayList<>();
         for (String queue : Nodes.children(admin, LOCKS)) {
             nodes.add(queue);
-            Nodes.children(admin, LOCKS + "/" + queue).forEach(place -> nodes.add(queue + "/" + place));
+            Nodes.children(admin, LOCKS + "/" + queue).forEach(entry -> nodes.add(queue + "/" + entry));
         }
         return nodes;
     }

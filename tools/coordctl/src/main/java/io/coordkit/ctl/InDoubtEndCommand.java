@@ -112,10 +112,10 @@ final class InDoubtEndCommand implements Subcommand {
             TxnOperatorView operatorView) {
         List<String> lines = new ArrayList<>();
         plan.forEach((branch, commits) -> {
-            String place = "branch " + branch.branch() + " in database '" + branch.database() + "' ";
+            String subject = "branch " + branch.branch() + " in database '" + branch.database() + "' ";
             try {
                 boolean ended = Objects.requireNonNull(branch.handle()).end(commits);
-                String line = place + (!ended ? "had ended already" : commits ? "is committed" : "is rolled back");
+                String line = subject + (!ended ? "had ended already" : commits ? "is committed" : "is rolled back");
                 LoggerFactory.getLogger(InDoubtEndCommand.class).warn("Transaction {}: {}, {}", gid, line, signature);
                 lines.add(line);
             } catch (CoordException e) {

@@ -77,8 +77,8 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     @Override
-    public TwoPhaseCall awaitPhase2(Duration patience) {
-        terms = terms.withPhase2Timeout(patience);
+    public TwoPhaseCall awaitPhase2(Duration maxWait) {
+        terms = terms.withPhase2Timeout(maxWait);
         return this;
     }
 

@@ -322,13 +322,13 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
          * <p>Choose a time that is longer than most network outages and process pauses, so that these do no harm. Also
          * leave time for the decision, which may need several attempts to reach the branch.
          *
-         * @param patience how long a branch waits without any message before it ends by itself, 100 ms to 1 day
+         * @param silence how long a branch waits without any message before it ends by itself, 100 ms to 1 day
          */
-        public Builder<P> endsAlone(Duration patience) {
-            if (patience.compareTo(Duration.ofMillis(100)) < 0 || patience.compareTo(Duration.ofDays(1)) > 0) {
-                throw new IllegalArgumentException("endsAlone must be between PT0.1S and PT24H, was " + patience);
+        public Builder<P> endsAlone(Duration silence) {
+            if (silence.compareTo(Duration.ofMillis(100)) < 0 || silence.compareTo(Duration.ofDays(1)) > 0) {
+                throw new IllegalArgumentException("endsAlone must be between PT0.1S and PT24H, was " + silence);
             }
-            alone = patience;
+            alone = silence;
             return this;
         }
 

@@ -23,7 +23,7 @@ final class CrashDatabases implements AutoCloseable {
     static final int COUNT = 3;
 
     /** A hanging call should fail late, and not hang the test. */
-    private static final Duration IMPATIENCE = Duration.ofSeconds(10);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<SqlServer> servers;
     private final List<String> urls = new ArrayList<>();
@@ -33,7 +33,7 @@ final class CrashDatabases implements AutoCloseable {
     CrashDatabases(SqlServer first, SqlServer second) throws SQLException {
         servers = List.of(first, second);
         for (int i = 0; i < COUNT; i++) {
-            urls.add(JdbcUrl.bounded(server(i).createDatabase("db" + i), IMPATIENCE, IMPATIENCE));
+            urls.add(JdbcUrl.bounded(server(i).createDatabase("db" + i), SHORT_TIMEOUT, SHORT_TIMEOUT));
             looks.add(new Look(source(i)));
             try (Connection connection = connect(i);
                     Statement statement = connection.createStatement()) {

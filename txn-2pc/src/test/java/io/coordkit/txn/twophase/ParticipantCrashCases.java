@@ -243,7 +243,7 @@ abstract class ParticipantCrashCases extends CrashCases {
             long end = System.nanoTime() + timeout.plus(HANGS).toNanos();
             while (!going.isDone()) {
                 if (System.nanoTime() > end) {
-                    throw new AssertionError(this + " goes on: " + Crowd.whereabouts(List.of(runner)));
+                    throw new AssertionError(this + " continues: " + Crowd.whereabouts(List.of(runner)));
                 }
                 if (atOnce && mortal.isDead() && services.get(0).process == mortal) {
                     services.get(0).restart();

@@ -177,31 +177,31 @@ abstract class ThreePhaseRules extends XaForeignBranchRules {
 
     @Test
     void X33_whomAnotherProcessHasHeard_isNotAlone() throws Exception {
-        Duration patience = Duration.ofSeconds(6);
-        XaParticipant<String> other = open(builder -> builder.endsAlone(patience));
-        XaParticipant<String> cutOff = open(builder -> builder.endsAlone(patience));
+        Duration silence = Duration.ofSeconds(6);
+        XaParticipant<String> other = open(builder -> builder.endsAlone(silence));
+        XaParticipant<String> cutOff = open(builder -> builder.endsAlone(silence));
         deadline = Instant.now().plusSeconds(7);
         reachable = false;
         vote(cutOff, false);
-        // The pre-commit comes long before the deadline, but less than the patience before it.
+        // The pre-commit comes long before the deadline, but less than that silence before it.
         LockSupport.parkNanos(Duration.ofMillis(1500).toNanos());
         long told = System.nanoTime();
         assertThat(ask(other, Operation.PRE_COMMIT, "a", 1)).isEqualTo(new BranchReply.Done());
         await("it has ended", () -> prepared() == 0);
-        assertThat(Duration.ofNanos(System.nanoTime() - told)).isGreaterThanOrEqualTo(patience.minusMillis(10));
+        assertThat(Duration.ofNanos(System.nanoTime() - told)).isGreaterThanOrEqualTo(silence.minusMillis(10));
         assertThat(items()).isEqualTo(1);
     }
 
     @Test
     void X33_whileTheLogAnswersAnotherProcess_itIsNotAlone() throws Exception {
         // In this time, the other process must scan twice, open a connection, and store the log's first answer.
-        Duration patience = Duration.ofSeconds(6);
-        open(() -> true, builder -> builder.endsAlone(patience));
-        XaParticipant<String> cutOff = open(builder -> builder.endsAlone(patience));
+        Duration silence = Duration.ofSeconds(6);
+        open(() -> true, builder -> builder.endsAlone(silence));
+        XaParticipant<String> cutOff = open(builder -> builder.endsAlone(silence));
         deadline = Instant.now().plusSeconds(1);
         reachable = false;
         vote(cutOff, false);
-        LockSupport.parkNanos(patience.multipliedBy(2).toNanos()); // the log answers "undecided" all the time
+        LockSupport.parkNanos(silence.multipliedBy(2).toNanos()); // the log answers "undecided" all the time
         assertThat(prepared()).isEqualTo(1);
         endWhatIsPrepared();
         assertThat(cutOff.endedAlone(10)).isEmpty();
@@ -249,7 +249,7 @@ abstract class ThreePhaseRules extends XaForeignBranchRules {
     }
 
     @Test
-    void X35_withoutItsPatience_itTakesNoPartInThreePhases() throws Exception {
+    void X35_withoutEndsAlone_itTakesNoPartInThreePhases() throws Exception {
         XaParticipant<String> participant = open();
         assertThat(ask(participant, Operation.CAN_COMMIT, "a", 1))
                 .isInstanceOfSatisfying(

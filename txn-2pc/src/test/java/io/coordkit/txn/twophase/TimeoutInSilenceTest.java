@@ -129,7 +129,7 @@ class TimeoutInSilenceTest {
             }
         }
 
-        /** Succeeds only if the pool has its place back, and no earlier branch has committed or locked this row. */
+        /** Succeeds only if the pool has its slot back, and no earlier branch has committed or locked this row. */
         void commit(int id) throws InterruptedException {
             assertThat(coordinator
                             .begin("item-" + id)

@@ -124,8 +124,8 @@ class TwoPhaseCoordinatorContractTest extends CoordinatorContract {
         }
 
         @Override
-        public Tcc.TccCall awaitPhase2(Duration patience) {
-            return new Call(call.awaitPhase2(patience));
+        public Tcc.TccCall awaitPhase2(Duration maxWait) {
+            return new Call(call.awaitPhase2(maxWait));
         }
 
         @Override

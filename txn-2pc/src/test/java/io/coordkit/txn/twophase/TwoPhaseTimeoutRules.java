@@ -105,7 +105,7 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
                         .run(tx -> {
                             insert(tx, "orders", "first");
                             Thread other = new Thread(
-                                    () -> second.completeAsync(() -> impatient(coordinator, wanted), Runnable::run));
+                                    () -> second.completeAsync(() -> runWithShortTimeout(coordinator, wanted), Runnable::run));
                             other.start();
                             await("it is wanted", () -> wanted.getCount() == 0);
                             LockSupport.parkNanos(SECOND.multipliedBy(3).toNanos());
@@ -117,7 +117,7 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
         assertThat(items(orders)).containsExactly("first");
     }
 
-    private Outcome<String> impatient(TwoPhase coordinator, CountDownLatch wanted) {
+    private Outcome<String> runWithShortTimeout(TwoPhase coordinator, CountDownLatch wanted) {
         try {
             return coordinator.begin(gid + "2").timeout(SECOND).run(tx -> {
                 wanted.countDown();

@@ -102,11 +102,12 @@ public final class FileTxnLog implements TxnLog {
         LogDisk take() throws IOException;
     }
 
-    static TxnLog open(String place, Disks disks, InstantSource source, long segmentBytes) {
+    static TxnLog open(String location, Disks disks, InstantSource source, long segmentBytes) {
         try {
             return new FileTxnLog(LogWriter.start(() -> LogFiles.open(disks.take(), source, segmentBytes)));
         } catch (IOException e) {
-            throw new BackendUnreachableException("The transaction log in " + place + " could not be opened: " + e, e);
+            throw new BackendUnreachableException(
+                    "The transaction log in " + location + " could not be opened: " + e, e);
         }
     }
 

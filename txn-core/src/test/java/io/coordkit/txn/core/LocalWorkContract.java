@@ -88,7 +88,7 @@ abstract class LocalWorkContract {
     }
 
     /** Decides like the log. Decides again if a pause, for example of the thread with the locks, took all the time. */
-    private TxnRecord decidePatiently(TxnProposal commit, Work work) {
+    private TxnRecord decideWithRetries(TxnProposal commit, Work work) {
         while (true) {
             long began = System.nanoTime();
             try {
@@ -204,7 +204,7 @@ abstract class LocalWorkContract {
     @Test
     void workThatLosesManyDeadlocksInARow_isDoneAgain_untilItWins() {
         AtomicInteger runs = new AtomicInteger();
-        decidePatiently(commit(gid), connection -> {
+        decideWithRetries(commit(gid), connection -> {
             ordering(gid).run(connection);
             if (runs.incrementAndGet() <= 12) {
                 throw new SQLTransactionRollbackException("the loser of a deadlock", "40001");
@@ -400,7 +400,7 @@ abstract class LocalWorkContract {
                 String prefix = gid + "-" + thread + "-";
                 all.add(threads.submit(() -> {
                     for (int i = 0; i < PER_THREAD; i++) {
-                        assertThat(decidePatiently(commit(prefix + i), connection -> {
+                        assertThat(decideWithRetries(commit(prefix + i), connection -> {
                                             runs.incrementAndGet();
                                             for (String row : rows) {
                                                 increment(connection, row);

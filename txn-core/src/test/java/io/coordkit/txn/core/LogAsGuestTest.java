@@ -153,7 +153,7 @@ class LogAsGuestTest {
     void decisionThatNoStandbyHas_isToldToNobody() {
         try (PostgreSqlServer server = PostgreSqlServer.start()) {
             String url = server.createDatabase(name);
-            TxnLog patient = SqlTxnLog.using(new UrlDataSource(url));
+            TxnLog withDefaultTimeouts = SqlTxnLog.using(new UrlDataSource(url));
             TxnLog log = SqlTxnLog.using(new UrlDataSource(url + "&socketTimeout=2"));
             standby(url, "absent");
 
@@ -167,7 +167,7 @@ class LogAsGuestTest {
 
             Jdbi.create(url).useTransaction(repeatedDecision -> {
                 repeatedDecision.execute("SELECT 1 FROM coordkit_txn_log FOR UPDATE");
-                assertThat(patient.resolve(proposal("g", Decision.abort("asked"))))
+                assertThat(withDefaultTimeouts.resolve(proposal("g", Decision.abort("asked"))))
                         .isEmpty();
                 repeatedDecision.rollback();
             });

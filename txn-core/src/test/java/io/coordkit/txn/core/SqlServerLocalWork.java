@@ -114,21 +114,21 @@ abstract class SqlServerLocalWork extends LocalWorkContract {
         one.setMaximumPoolSize(1);
         try (HikariDataSource pool = new HikariDataSource(one)) {
             Jdbi next = Jdbi.create(pool);
-            long before = next.withHandle(SqlServerLocalWork::patience);
+            long before = next.withHandle(SqlServerLocalWork::lockTimeout);
             AtomicLong during = new AtomicLong();
             TransactionalLog log = SqlTxnLog.using(pool);
             String gid = "silent-" + UUID.randomUUID();
             log.decide(
                     new TxnProposal(gid, Decision.COMMIT, log.now().plusSeconds(600), "somebody/1", List.of()),
-                    connection -> during.set(patience(Jdbi.create(connection).open())));
+                    connection -> during.set(lockTimeout(Jdbi.create(connection).open())));
             assertThat(during).hasValue(60);
-            assertThat(next.withHandle(SqlServerLocalWork::patience))
+            assertThat(next.withHandle(SqlServerLocalWork::lockTimeout))
                     .isEqualTo(before)
                     .isGreaterThan(60);
         }
     }
 
-    private static long patience(Handle handle) {
+    private static long lockTimeout(Handle handle) {
         return handle.createQuery("SELECT @@SESSION.wait_timeout")
                 .mapTo(Long.class)
                 .one();

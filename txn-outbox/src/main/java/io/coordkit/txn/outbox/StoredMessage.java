@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message as a sender has read it.
  *
- * @param number its place in the order of its key
+ * @param number its position in the order of its key
  * @param lastError empty if there is none, or if the message is not due
  * @param claim the number of its last claim; 0 if it has none
  * @param deaths its {@link DeliveryCrashes}, if it is due

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 
-/** What the tests of troubled deliveries need. Each test has a database of its own. */
+/** What the tests of failing deliveries need. Each test has a database of its own. */
 abstract class Deliveries {
     static final Duration PATIENCE = Duration.ofSeconds(25);
 

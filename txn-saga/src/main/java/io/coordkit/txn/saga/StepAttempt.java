@@ -72,7 +72,7 @@ final class StepAttempt<I> {
     private Optional<SagaChange> attempt() {
         SagaStep<? super I, ?> step = saga.steps().get(row.stepNo);
         if (row.isAtWait()) {
-            return look(step);
+            return checkWait(step);
         }
         if (row.isReported()) {
             return engine.store(checkReported(step));
@@ -110,7 +110,7 @@ final class StepAttempt<I> {
     }
 
     /** Reads the slot of a step that waits. That is no call, so it counts no attempt. */
-    private <J> Optional<SagaChange> look(SagaStep<J, ?> step) {
+    private <J> Optional<SagaChange> checkWait(SagaStep<J, ?> step) {
         Optional<WaitSlot> slot = engine.store.call(sql -> engine.store.waits().find(sql, row, row.stepNo, false));
         if (slot.isEmpty()) {
             return engine.store(new SagaChange(row)

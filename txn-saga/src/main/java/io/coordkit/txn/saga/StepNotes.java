@@ -7,11 +7,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Numbers that only the steps of a saga in trouble have. They are stored in the column {@code steps} after kind and
+ * Numbers that only the steps of a saga with failures have. They are stored in the column {@code steps} after kind and
  * role, as in {@code charge:OSs1a1:}. Processes of the third release skip them there, and never write that column
  * again. Immutable.
  */
-record StepNotes(Map<Place, Integer> numbers) {
+record StepNotes(Map<Key, Integer> numbers) {
     static final StepNotes NONE = new StepNotes(Map.of());
 
     private static final Pattern STORED = Pattern.compile("([a-z])([0-9]+)");
@@ -48,17 +48,17 @@ record StepNotes(Map<Place, Integer> numbers) {
         }
     }
 
-    record Place(int step, Note note) {}
+    record Key(int step, Note note) {}
 
     /** Reads the notes from what {@link StepList#text} has written. */
     static StepNotes parse(String steps) {
-        Map<Place, Integer> numbers = new HashMap<>();
+        Map<Key, Integer> numbers = new HashMap<>();
         String[] entries = steps.split(" ", -1);
         for (int step = 0; step < entries.length; step++) {
             for (var found = STORED.matcher(entries[step].split(":", 3)[1]); found.find(); ) {
                 for (Note note : Note.values()) {
                     if (note.letter == found.group(1).charAt(0)) {
-                        numbers.put(new Place(step, note), Integer.parseInt(found.group(2)));
+                        numbers.put(new Key(step, note), Integer.parseInt(found.group(2)));
                     }
                 }
             }
@@ -76,13 +76,13 @@ record StepNotes(Map<Place, Integer> numbers) {
     }
 
     int get(int step, Note note) {
-        return numbers.getOrDefault(new Place(step, note), 0);
+        return numbers.getOrDefault(new Key(step, note), 0);
     }
 
     /** The greatest number of all steps. */
     int max(Note note) {
         return numbers.keySet().stream()
-                .mapToInt(place -> get(place.step(), note))
+                .mapToInt(key -> get(key.step(), note))
                 .max()
                 .orElse(0);
     }
@@ -91,14 +91,14 @@ record StepNotes(Map<Place, Integer> numbers) {
         if (get(step, note) == number) {
             return this;
         }
-        Map<Place, Integer> changed = new HashMap<>(numbers);
-        changed.put(new Place(step, note), number);
+        Map<Key, Integer> changed = new HashMap<>(numbers);
+        changed.put(new Key(step, note), number);
         changed.values().remove(0);
         return new StepNotes(Map.copyOf(changed));
     }
 
     /** Whether a process that skips the notes would make a wrong call. See {@link SagaPlan#twin}. */
     boolean changeCalls() {
-        return numbers.keySet().stream().anyMatch(place -> place.note().changesCalls());
+        return numbers.keySet().stream().anyMatch(key -> key.note().changesCalls());
     }
 }

@@ -134,7 +134,7 @@ abstract class EngineCases {
     }
 
     @Test
-    void moreSagasThanPlaces_allFinishOnOneConnectionWithoutAutoCommit() throws Exception {
+    void moreSagasThanPermits_allFinishOnOneConnectionWithoutAutoCommit() throws Exception {
         try (HikariDataSource tiny = database().pool(pool -> {
                     pool.setMaximumPoolSize(1);
                     pool.setAutoCommit(false);

@@ -32,8 +32,8 @@ final class TccRun implements TccCall {
     }
 
     @Override
-    public TccCall awaitPhase2(Duration patience) {
-        terms = terms.withPhase2Timeout(patience);
+    public TccCall awaitPhase2(Duration maxWait) {
+        terms = terms.withPhase2Timeout(maxWait);
         return this;
     }
 

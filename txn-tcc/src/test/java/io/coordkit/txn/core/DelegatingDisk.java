@@ -21,8 +21,8 @@ abstract class DelegatingDisk implements LogDisk {
     }
 
     @Override
-    public final String place() {
-        return disk.place();
+    public final String location() {
+        return disk.location();
     }
 
     @Override

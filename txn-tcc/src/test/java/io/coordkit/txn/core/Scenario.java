@@ -49,7 +49,7 @@ enum Scenario {
         @Override
         void play(SimulatedCluster cluster) {
             cluster.cut(Operation.CONFIRM);
-            Tcc tcc = cluster.impatientCoordinator();
+            Tcc tcc = cluster.coordinatorWithShortTimeout();
             cluster.run(tcc);
             cluster.awaitGivenUp(tcc);
             cluster.cut(null);
@@ -61,7 +61,7 @@ enum Scenario {
         @Override
         void play(SimulatedCluster cluster) {
             cluster.cut(Operation.CONFIRM);
-            Tcc tcc = cluster.impatientCoordinator();
+            Tcc tcc = cluster.coordinatorWithShortTimeout();
             cluster.run(tcc);
             cluster.awaitGivenUp(tcc);
             boolean committed = cluster.status().orElseThrow().state().isCommit();

@@ -178,7 +178,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     /** The same with a coordinator that gives up soon. */
-    Tcc impatientCoordinator() {
+    Tcc coordinatorWithShortTimeout() {
         return asking(() -> coordinator("first", process, 2));
     }
 

@@ -156,7 +156,7 @@ final class SimulatedDisk implements LogDisk {
     }
 
     @Override
-    public String place() {
+    public String location() {
         return "memory";
     }
 

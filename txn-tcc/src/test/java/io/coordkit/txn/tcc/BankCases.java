@@ -89,7 +89,7 @@ abstract class BankCases {
     /**
      * The parameters of the URL for short timeouts, with which the driver and the server soon notice a lost connection.
      */
-    abstract String impatience();
+    abstract String shortTimeouts();
 
     /** The possible faults. */
     abstract Set<Fault> possible();
@@ -130,7 +130,7 @@ abstract class BankCases {
                             .replace(
                                     servers.get(server).address(),
                                     links.get(server).address())
-                    + impatience();
+                    + shortTimeouts();
         }
 
         void restart() {

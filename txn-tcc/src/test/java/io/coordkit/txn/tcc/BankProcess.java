@@ -35,7 +35,7 @@ final class BankProcess {
     /** For tests with a database that works. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final Duration IMPATIENCE = Duration.ofSeconds(2);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
     private static final int CLIENTS = 4;
     /** Saves processor time. The pause is inside the transaction, so that faults still hit open transactions. */
     private static final Duration PAUSE = Duration.ofMillis(TestSize.of(80, 0));
@@ -75,7 +75,7 @@ final class BankProcess {
         int accounts = Integer.parseInt(args[2]);
         while (true) {
             try {
-                TxnLog log = SqlTxnLog.using(pool(args[3], IMPATIENCE));
+                TxnLog log = SqlTxnLog.using(pool(args[3], SHORT_TIMEOUT));
                 TccCoordinator.Builder builder = TccCoordinator.builder()
                         .log(log)
                         .name(args[0])
@@ -84,7 +84,7 @@ final class BankProcess {
                         .maxAttempts(100_000)
                         .retry(RetrySchedule.DEFAULTS.withWaits(Duration.ofMillis(20), Duration.ofMillis(500)));
                 for (int bank = 0; bank < banks; bank++) {
-                    builder.participant(participant(bank), bank(bank, args[4 + bank], IMPATIENCE, accounts, log));
+                    builder.participant(participant(bank), bank(bank, args[4 + bank], SHORT_TIMEOUT, accounts, log));
                 }
                 return new BankProcess(args[1], banks, accounts, builder.open());
             } catch (CoordException | JdbiException e) {
@@ -149,9 +149,9 @@ final class BankProcess {
         return "bank-" + bank;
     }
 
-    /** @param patience how long to wait for a connection */
-    static GuardedParticipant bank(int bank, String url, Duration patience, int accounts, TxnLog log) {
-        HikariDataSource pool = pool(url, patience);
+    /** @param connectionTimeout how long to wait for a connection */
+    static GuardedParticipant bank(int bank, String url, Duration connectionTimeout, int accounts, TxnLog log) {
+        HikariDataSource pool = pool(url, connectionTimeout);
         Codec<String[]> payloads = Codec.of(words -> Codec.text().write(String.join(" ", words)), BankAccounts::read);
         return GuardedParticipant.on(
                         pool,
@@ -162,12 +162,12 @@ final class BankProcess {
                 .open();
     }
 
-    static HikariDataSource pool(String url, Duration patience) {
+    static HikariDataSource pool(String url, Duration connectionTimeout) {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
         config.setMaximumPoolSize(10);
         config.setMinimumIdle(0);
-        config.setConnectionTimeout(patience.toMillis());
+        config.setConnectionTimeout(connectionTimeout.toMillis());
         config.setInitializationFailTimeout(-1);
         return new HikariDataSource(config);
     }

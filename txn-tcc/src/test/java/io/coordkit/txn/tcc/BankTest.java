@@ -14,7 +14,7 @@ class BankTest extends BankCases {
     }
 
     @Override
-    String impatience() {
+    String shortTimeouts() {
         return "&socketTimeout=3000&sessionVariables=innodb_lock_wait_timeout=2,idle_transaction_timeout=2";
     }
 

@@ -173,7 +173,7 @@ class DeadParticipantTest {
                             + " waiting, at most %d and %d calls under way%n",
                     phase.toSeconds(), before, during, after, backlog.size(), silent.most.get(), half.most.get());
             assertThat(backlog).contains(TxnState.COMMITTING, TxnState.ABORTING);
-            assertThat(during).as("the others go on").isPositive();
+            assertThat(during).as("the others continue").isPositive();
             assertThat(silent.most.get()).isBetween(1, PERMITS);
             assertThat(half.most.get()).isBetween(1, PERMITS);
             long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();

@@ -16,7 +16,7 @@ class MySqlBankTest extends BankCases {
 
     /** MySQL has no limit that applies only to idle transactions. */
     @Override
-    String impatience() {
+    String shortTimeouts() {
         return "&socketTimeout=3000&sessionVariables=innodb_lock_wait_timeout=2,wait_timeout=3";
     }
 

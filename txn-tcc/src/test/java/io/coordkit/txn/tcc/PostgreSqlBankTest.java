@@ -15,7 +15,7 @@ class PostgreSqlBankTest extends BankCases {
     }
 
     @Override
-    String impatience() {
+    String shortTimeouts() {
         return "&socketTimeout=3&options=-c%20lock_timeout=2s%20-c%20idle_in_transaction_session_timeout=2s"
                 + "%20-c%20deadlock_timeout=100ms";
     }

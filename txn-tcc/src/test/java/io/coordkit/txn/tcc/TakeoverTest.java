@@ -24,7 +24,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Transactions of a dead coordinator are completed, also if its log is in trouble. */
+/** Transactions of a dead coordinator are completed, also if its log fails. */
 class TakeoverTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final BranchEndpoint WILLING = call -> CompletableFuture.completedStage(new BranchReply.Done());

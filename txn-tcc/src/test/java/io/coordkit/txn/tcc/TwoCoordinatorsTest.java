@@ -143,7 +143,7 @@ class TwoCoordinatorsTest {
         Map<String, Integer> right = branches(rightAccounts);
         long before = answered(first);
         first.process().resume();
-        await("the first goes on", () -> answered(first) > before + TRANSFERS);
+        await("the first continues", () -> answered(first) > before + TRANSFERS);
         assertThat(branches(leftAccounts)).containsAllEntriesOf(left);
         assertThat(branches(rightAccounts)).containsAllEntriesOf(right);
 
@@ -155,7 +155,7 @@ class TwoCoordinatorsTest {
                 (System.nanoTime() - killed) / 1_000_000, BankProcess.LEASE.toMillis());
         assertNothingIsHalfDone();
         long others = answered(second);
-        await("the second goes on", () -> answered(second) > others + TRANSFERS);
+        await("the second continues", () -> answered(second) > others + TRANSFERS);
         assertBalanced();
     }
 

@@ -42,7 +42,7 @@ public final class EtcdConnection {
      * Opens a client and passes it to its owner, which closes it later. If {@code owner} throws an exception, this
      * method closes the client.
      *
-     * @param keyStart what stands before the key of each setting, such as {@code worker-}; may be empty
+     * @param keyStart the prefix before the key of each setting, such as {@code worker-}; may be empty
      * @throws ConfigurationException if a setting cannot be used, or the versions of the libraries do not fit together
      */
     public static <T> T open(EtcdAddress address, Settings settings, String keyStart, Function<Client, T> owner) {

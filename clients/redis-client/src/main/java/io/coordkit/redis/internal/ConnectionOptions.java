@@ -36,7 +36,7 @@ public record ConnectionOptions(Limits limits, TlsSettings tls, Credentials sent
     /**
      * Reads the settings for TLS, for the account at sentinels, and {@code client}.
      *
-     * @param keyStart what stands before each key, such as {@code worker-}; may be empty
+     * @param keyStart the prefix before each key, such as {@code worker-}; may be empty
      * @throws io.coordkit.ConfigurationException if a setting is unusable, or needs TLS and the address has none
      */
     public static ConnectionOptions of(Limits limits, RedisAddress address, Settings settings, String keyStart) {

@@ -184,7 +184,7 @@ public record RedisAddress(
     /**
      * Adds the settings {@code user}, {@code password} and {@code password-file}.
      *
-     * @param keyStart what stands before these keys, such as {@code worker-}; may be empty
+     * @param keyStart the prefix before these keys, such as {@code worker-}; may be empty
      * @throws ConfigurationException if the settings contradict the URI, or name a user without a password
      */
     public RedisAddress withLogin(Settings settings, String keyStart) {

@@ -13,7 +13,7 @@ public final class RedisFailure {
      */
     public static final String SILENCE = "no answer in time";
 
-    /** Redis 6.2 puts the place in the script before the error. */
+    /** Redis 6.2 puts the position in the script before the error. */
     private static final Pattern REFUSED_WRITE = Pattern.compile("^READONLY |^ERR Error running script .*-READONLY ");
 
     private RedisFailure() {}

@@ -116,8 +116,8 @@ public final class SqlClient {
         return SqlExecutor.run(session, same -> {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             sameDatabase.add(url);
-            String place = JdbcUrl.place(url);
-            session.dialect().requireDurable(session, place, log::warn);
+            String location = JdbcUrl.place(url);
+            session.dialect().requireDurable(session, location, log::warn);
             Optional<String> chosen = schema.isPresent() ? schema : lostSchema(session);
             TableCatalog tables = chosen.isPresent()
                     ? TableCatalog.of(session, chosen)

@@ -154,7 +154,7 @@ class SpareConnectionsTest {
     }
 
     @Test
-    void abortOnAgroal_endsTheConnection_andFreesItsPlace() throws SQLException {
+    void abortOnAgroal_endsTheConnection_andFreesItsSlot() throws SQLException {
         DataSource pool = pool("Agroal", TestDatabase.of(Kind.POSTGRESQL), 1);
         RawConnection loan = RawConnection.from(pool);
         Connection ofDriver = loan.connection().unwrap(Connection.class);
@@ -167,7 +167,7 @@ class SpareConnectionsTest {
     }
 
     @Test
-    void abortBehindAWrapperOfAgroal_freesThePlaceToo() throws SQLException {
+    void abortBehindAWrapperOfAgroal_freesTheSlotToo() throws SQLException {
         DataSource pool = pool("Agroal with metrics", TestDatabase.of(Kind.POSTGRESQL), 1);
         Connection ofPool = pool.getConnection();
         // As Spring's wrappers do, this one unwraps to itself.

@@ -39,7 +39,7 @@ public final class ZooKeeperConnection {
      * {@code key-prefix}.
      *
      * @param session the session timeout
-     * @param keyStart what stands before these keys, such as {@code worker-}; may be empty
+     * @param keyStart the prefix before these keys, such as {@code worker-}; may be empty
      * @param owner creates the owner. If it fails, this method closes the connection
      */
     public static <T> T open(

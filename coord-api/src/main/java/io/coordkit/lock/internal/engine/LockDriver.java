@@ -31,7 +31,7 @@ import org.slf4j.event.Level;
  *
  * <p>Transitions run under a guard, which is a local lock. The actions run after the guard is released, so that no code
  * of the backend or of the user runs under it. If the client is fair or the lock is a read-write lock, each waiter has
- * its own instance of this class, and so its own place in the store's queue.
+ * its own instance of this class, and so its own position in the store's queue.
  */
 final class LockDriver implements LockEffects {
     private static final Logger log = LoggerFactory.getLogger(LockDriver.class);

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The locks of one {@link LockClient}. It has one {@link LockDriver} for each lock in use, and one
  * {@link RenewalWatchdog} for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its
- * own {@link LockDriver}, and so its own place in the store's queue. Thread-safe.
+ * own {@link LockDriver}, and so its own position in the store's queue. Thread-safe.
  */
 public final class LockEngine {
     /** The low bits of a fencing token, which count the hand-overs within one client. */
@@ -207,17 +207,17 @@ public final class LockEngine {
                     held.size(),
                     held.subList(0, Math.min(held.size(), LOGGED_NAMES)));
         }
-        List<CompletableFuture<Void>> endings = new ArrayList<>();
+        List<CompletableFuture<Void>> completions = new ArrayList<>();
         inUse().forEach(lock -> {
             lock.update(LockState::shutDown);
-            endings.add(lock.ended());
+            completions.add(lock.ended());
         });
         Duration wait = options.ttl().compareTo(CLOSE_WAIT) < 0 ? options.ttl() : CLOSE_WAIT;
         long closingSince = System.nanoTime();
         try {
             // An interrupt does not end this wait, because locks that are not released stay taken for their TTL.
-            var unused =
-                    Uninterruptibly.get(CompletableFuture.allOf(endings.toArray(CompletableFuture<?>[]::new)), wait);
+            var unused = Uninterruptibly.get(
+                    CompletableFuture.allOf(completions.toArray(CompletableFuture<?>[]::new)), wait);
         } catch (ExecutionException e) {
             throw new IllegalStateException("A lock failed to shut down", e);
         } catch (TimeoutException e) {

@@ -32,7 +32,7 @@ public record Advice(
     public static final String TOOK_EFFECT = "took-effect";
     public static final String NO_EFFECT = "no-effect";
 
-    /** The place of an advice. Work by hand has three steps: {@link #STOP}, {@link #CHECK} and {@link #REPORT}. */
+    /** The stage of an advice. Work by hand has three steps: {@link #STOP}, {@link #CHECK} and {@link #REPORT}. */
     public enum Role {
         /** An item has at most one. Without it, the work by hand is recommended. */
         RECOMMENDED,

@@ -3,9 +3,9 @@ package io.coordkit.txn.internal.operator;
 import io.coordkit.txn.TxnStatus;
 import java.util.Comparator;
 
-/** A place in the order of a log's entries: by the time of the decision, and then by gid. Immutable. */
+/** A position in the order of a log's entries: by the time of the decision, and then by gid. Immutable. */
 public record LogPosition(long decidedMillis, String gid) implements Comparable<LogPosition> {
-    /** The place before all entries. */
+    /** The position before all entries. */
     public static final LogPosition START = new LogPosition(Long.MIN_VALUE, "");
 
     private static final Comparator<LogPosition> ORDER =

@@ -39,13 +39,13 @@ final class FaultWorker {
 
     private final Subject.Locker lock;
     private final ResourceClient resource;
-    private final Duration patience;
+    private final Duration maxWait;
     private final Random random;
 
-    private FaultWorker(Subject.Locker lock, ResourceClient resource, Duration patience, int worker) {
+    private FaultWorker(Subject.Locker lock, ResourceClient resource, Duration maxWait, int worker) {
         this.lock = lock;
         this.resource = resource;
-        this.patience = patience;
+        this.maxWait = maxWait;
         this.random = new Random(worker);
     }
 
@@ -98,7 +98,7 @@ final class FaultWorker {
     /** Requests the lock. If the lock is not granted, reports the reason to the resource. */
     private Optional<Subject.Held> acquire() throws IOException, InterruptedException {
         try {
-            Optional<Subject.Held> held = lock.acquire(patience);
+            Optional<Subject.Held> held = lock.acquire(maxWait);
             if (held.isEmpty()) {
                 resource.tell(Kind.BUSY, 0, true);
             }

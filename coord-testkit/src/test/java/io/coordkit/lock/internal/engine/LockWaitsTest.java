@@ -135,12 +135,12 @@ class LockWaitsTest extends LockTransitions {
     @Test
     void delayedLock_asksTheStoreOnlyAfterTheDelay_andIsBusyUntilThen() {
         state.delay(true);
-        Waiter impatient = join();
+        Waiter timedOut = join();
         join();
 
-        state.timeOut(impatient);
+        state.timeOut(timedOut);
         assertThat(carriedOut()).containsExactly("LockNotAcquired");
-        assertBusy(impatient);
+        assertBusy(timedOut);
 
         state.delay(false);
         assertThat(carriedOut()).containsExactly("request");

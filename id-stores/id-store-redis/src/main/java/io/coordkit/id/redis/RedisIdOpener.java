@@ -20,7 +20,7 @@ final class RedisIdOpener {
 
     private RedisIdOpener() {}
 
-    /** @param keyStart what stands before the keys of the settings, {@code worker-} or nothing */
+    /** @param keyStart the prefix before the keys of the settings, {@code worker-} or nothing */
     static RedisConnection open(String uri, Settings settings, String keyStart) {
         RedisAddress address = parse(uri).withLogin(settings, keyStart);
         try {

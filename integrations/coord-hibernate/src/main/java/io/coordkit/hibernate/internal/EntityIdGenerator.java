@@ -36,7 +36,7 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
 
     private @Nullable IdGenerator ids;
     private boolean keepAssigned;
-    private String place = "@GeneratedId";
+    private String location = "@GeneratedId";
     private String attribute = "";
 
     /** Is called by Hibernate 7.3 and later. */
@@ -49,24 +49,25 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
     @Override
     @SuppressWarnings("removal")
     public void initialize(GeneratedId annotation, Member id, GeneratorCreationContext context) {
-        place = "@GeneratedId on " + id.getDeclaringClass().getName() + "." + id.getName();
+        location = "@GeneratedId on " + id.getDeclaringClass().getName() + "." + id.getName();
         attribute = id instanceof Method ? id.getName().replaceFirst("^get", "") : id.getName();
         Type declared = id instanceof Method getter ? getter.getGenericReturnType() : ((Field) id).getGenericType();
         Class<?> type = declared instanceof Class<?> plain ? plain : mappedType(context);
         if (type != long.class && !type.isAssignableFrom(Long.class)) {
-            throw new ConfigurationException(place + " needs the type Long or long, but the id is " + type.getName());
+            throw new ConfigurationException(
+                    location + " needs the type Long or long, but the id is " + type.getName());
         }
         Object setting = context.getServiceRegistry()
                 .requireService(ConfigurationService.class)
                 .getSettings()
                 .get(SETTING);
         if (!(setting instanceof Source source)) {
-            throw new ConfigurationException(place + " has no generators. Add HibernateIds.settings(...) to the"
+            throw new ConfigurationException(location + " has no generators. Add HibernateIds.settings(...) to the"
                     + " settings of Hibernate. In a test slice of Spring Boot, add @InMemoryLocksAndIds");
         }
         ids = source.generators().apply(annotation.value());
         if (ids == null) {
-            throw new ConfigurationException(place + " has no generator for the tag '" + annotation.value()
+            throw new ConfigurationException(location + " has no generator for the tag '" + annotation.value()
                     + "'. Return one from the function that you pass to HibernateIds.settings");
         }
         keepAssigned = annotation.keepAssigned();
@@ -98,7 +99,7 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
             return Objects.requireNonNull(ids).next();
         }
         if (!keepAssigned) {
-            throw new IdentifierGenerationException(place + " got a new entity that already has the id " + assigned
+            throw new IdentifierGenerationException(location + " got a new entity that already has the id " + assigned
                     + ". Leave the id empty, or write keepAssigned = true");
         }
         return assigned;
@@ -133,7 +134,7 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
     /** Hibernate ends its refusal of {@code insert ... select} with this text. */
     @Override
     public String toString() {
-        return place
+        return location
                 + ", whose ids the database cannot compute. Select the ids too, or persist the entities one by one";
     }
 }

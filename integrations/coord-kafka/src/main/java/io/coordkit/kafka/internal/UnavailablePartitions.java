@@ -127,21 +127,21 @@ final class UnavailablePartitions {
         var unused = overdue.verdict().thenRun(() -> outages.remove(partition));
     }
 
-    private Optional<Exception> refusal(TopicPartition place, boolean isRepeat, CompletableFuture<?> verdict)
+    private Optional<Exception> refusal(TopicPartition partition, boolean isRepeat, CompletableFuture<?> verdict)
             throws InterruptedException {
-        Outage outage = outages.computeIfPresent(place, (same, known) -> known.probedIfDue(verdict, isRepeat));
+        Outage outage = outages.computeIfPresent(partition, (same, known) -> known.probedIfDue(verdict, isRepeat));
         if (outage == null) {
             return Optional.empty();
         }
         if (outage.probe() == verdict) {
-            var unused = verdict.thenRun(() -> outages.remove(place));
+            var unused = verdict.thenRun(() -> outages.remove(partition));
             return Optional.empty();
         }
         try {
             outage.probe().get(outage.probed() + WAIT_FOR_PROBE - System.nanoTime(), TimeUnit.NANOSECONDS);
             return Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
-            return Optional.ofNullable(outages.get(place)).map(Outage::failure);
+            return Optional.ofNullable(outages.get(partition)).map(Outage::failure);
         }
     }
 }

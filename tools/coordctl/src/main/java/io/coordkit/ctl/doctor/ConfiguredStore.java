@@ -31,7 +31,7 @@ record ConfiguredStore(String part, Use use, String uri, Settings settings, bool
         OUTBOX
     }
 
-    /** What stands before the keys of the store's settings, such as {@code user}. */
+    /** The prefix before the keys of the store's settings, such as {@code user}. */
     String keyStart() {
         return use == Use.WORKERS ? "worker-" : "";
     }

@@ -1,7 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.settings.ConfigLocations.Place;
+import io.coordkit.ctl.settings.ConfigLocations.Candidate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ final class ConfigFiles {
         final ConfigSource source;
         final List<Node> ofFirstPass = new ArrayList<>();
         final List<Node> ofSecondPass = new ArrayList<>();
-        Supplier<List<Place>> imports = List::of;
+        Supplier<List<Candidate>> imports = List::of;
         boolean isOfProfile;
 
         Node(ConfigSource source) {
@@ -94,29 +94,30 @@ final class ConfigFiles {
         return loader.sources();
     }
 
-    private static Node root(Supplier<List<Place>> imports) {
+    private static Node root(Supplier<List<Candidate>> imports) {
         Node root = new Node(ConfigSource.of("", Map.of()));
         root.imports = imports;
         return root;
     }
 
-    private List<Place> named() {
-        List<Place> places = new ArrayList<>();
-        locations.named().forEach(file -> places.add(new Place(file, "", false)));
+    private List<Candidate> named() {
+        List<Candidate> candidates = new ArrayList<>();
+        locations.named().forEach(file -> candidates.add(new Candidate(file, "", false)));
         for (Path file : locations.named()) {
             String stem = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
             ConfigLocations beside = new ConfigLocations(List.of(), List.of(stem), ignored);
-            profiles.forEach(profile -> places.addAll(beside.inFolder(ConfigLocations.parent(file), "-" + profile)));
+            profiles.forEach(
+                    profile -> candidates.addAll(beside.inFolder(ConfigLocations.parent(file), "-" + profile)));
         }
-        return places;
+        return candidates;
     }
 
     private void addPossible(NearbyFiles.Found file) {
-        String name = file.place().path().toString();
+        String name = file.candidate().path().toString();
         if (!ignored.contains(name)) {
             Node root = new Node(ConfigSource.of("", Map.of())
                     .possible(new ConfigSource.Doubt(name, "name it with --config too, and the file that wins last")));
-            root.imports = () -> List.of(file.place());
+            root.imports = () -> List.of(file.candidate());
             roots.add(file.isWeaker() ? roots.size() : 0, root);
             addImports(root);
         }
@@ -134,10 +135,10 @@ final class ConfigFiles {
         }
         List.copyOf(node.ofFirstPass).forEach(this::addImports);
         List<Node> added = profiles.isEmpty() ? node.ofFirstPass : node.ofSecondPass;
-        List<Place> places = node.imports.get();
-        for (int i = places.size() - 1; i >= 0; i--) {
-            if (loaded.add(places.get(i).path().toAbsolutePath().normalize())) {
-                added.addAll(read(places.get(i), node.source.doubt()));
+        List<Candidate> candidates = node.imports.get();
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            if (loaded.add(candidates.get(i).path().toAbsolutePath().normalize())) {
+                added.addAll(read(candidates.get(i), node.source.doubt()));
             }
         }
         List<Node> own = List.copyOf(added);
@@ -160,21 +161,21 @@ final class ConfigFiles {
         return taken;
     }
 
-    private List<Node> read(Place place, ConfigSource.@Nullable Doubt doubt) {
-        boolean isTree = place.format().equals(ConfigLocations.TREE);
+    private List<Node> read(Candidate candidate, ConfigSource.@Nullable Doubt doubt) {
+        boolean isTree = candidate.format().equals(ConfigLocations.TREE);
         List<ConfigSource> documents = isTree
-                ? ConfigTree.read(place.path(), ignored)
-                : SettingFile.read(place.path(), place.format()).stream()
-                        .map(values -> ConfigSource.of(place.path().toString(), values))
+                ? ConfigTree.read(candidate.path(), ignored)
+                : SettingFile.read(candidate.path(), candidate.format()).stream()
+                        .map(values -> ConfigSource.of(candidate.path().toString(), values))
                         .toList();
         List<Node> nodes = new ArrayList<>();
         for (ConfigSource document : documents) {
             Node node = new Node(doubt == null ? document : document.possible(doubt));
-            node.isOfProfile = place.isOfProfile();
+            node.isOfProfile = candidate.isOfProfile();
             node.imports = () -> document.get(IMPORT).stream()
                     .map(text -> sources().resolve(IMPORT, text))
                     .flatMap(ConfigSources::elements)
-                    .flatMap(group -> locations.find(group, isTree ? null : place.path(), profiles).stream())
+                    .flatMap(group -> locations.find(group, isTree ? null : candidate.path(), profiles).stream())
                     .toList();
             nodes.add(0, node);
         }

@@ -30,7 +30,7 @@ record ConfigLocations(List<Path> named, List<String> names, Set<String> ignored
             + "|classpath:)?(?<path>(?![\\w+*-]{2,}:)[^\\[\\x00]*)(?:\\[(?<format>\\.(?:ya?ml|properties))])?");
 
     /** @param format an ending, {@link #TREE}, or empty if the file's name or content decides */
-    record Place(Path path, String format, boolean isOfProfile) {}
+    record Candidate(Path path, String format, boolean isOfProfile) {}
 
     /**
      * Returns the files of a location, and then those of the profiles.
@@ -38,20 +38,20 @@ record ConfigLocations(List<Path> named, List<String> names, Set<String> ignored
      * @param group one location, or several with semicolons between them
      * @param importer the file that names the location; null for a variable
      */
-    List<Place> find(String group, @Nullable Path importer, Collection<String> profiles) {
+    List<Candidate> find(String group, @Nullable Path importer, Collection<String> profiles) {
         List<String> locations = Stream.of(group.split(";", 0))
                 .map(String::strip)
                 .filter(location -> !ignored.contains(location) && !ignored.contains(shown(location)))
                 .toList();
-        List<Place> places = new ArrayList<>();
-        locations.forEach(location -> places.addAll(find(location, importer, "")));
+        List<Candidate> candidates = new ArrayList<>();
+        locations.forEach(location -> candidates.addAll(find(location, importer, "")));
         for (String profile : profiles) {
-            locations.forEach(location -> places.addAll(find(location, importer, "-" + profile)));
+            locations.forEach(location -> candidates.addAll(find(location, importer, "-" + profile)));
         }
-        return places;
+        return candidates;
     }
 
-    private List<Place> find(String location, @Nullable Path importer, String suffix) {
+    private List<Candidate> find(String location, @Nullable Path importer, String suffix) {
         Matcher parts = LOCATION.matcher(location);
         if (!parts.matches()) {
             throw refusal(location, "coordctl cannot read it");
@@ -69,26 +69,26 @@ record ConfigLocations(List<Path> named, List<String> names, Set<String> ignored
         Path path = importer != null && isBeside ? importer.resolveSibling(text) : Path.of(text);
         boolean isFolder = scheme.equals("configtree:") || text.isEmpty() || text.endsWith("/");
         Path folder = isFolder ? path : parent(path);
-        List<Place> places;
+        List<Candidate> candidates;
         if (scheme.equals("configtree:")) {
-            places = folders(path).stream()
+            candidates = folders(path).stream()
                     .filter(each -> suffix.isEmpty() && !Files.notExists(each))
-                    .map(each -> new Place(each, TREE, false))
+                    .map(each -> new Candidate(each, TREE, false))
                     .toList();
         } else if (isFolder) {
-            places = inFolder(path, suffix);
+            candidates = inFolder(path, suffix);
         } else {
             String format = parts.group("format") == null ? "" : parts.group("format");
             String name = String.valueOf(path.getFileName());
             int end = format.isEmpty() && name.contains(".") ? name.lastIndexOf('.') : name.length();
-            places = existing(folder, name.substring(0, end) + suffix + name.substring(end), format, suffix);
+            candidates = existing(folder, name.substring(0, end) + suffix + name.substring(end), format, suffix);
         }
-        if (places.isEmpty() && suffix.isEmpty()) {
+        if (candidates.isEmpty() && suffix.isEmpty()) {
             if (scheme.equals("classpath:")) {
                 throw refusal(location, "it is not beside " + importer + ", and may be in the application's jar");
             }
             if (isFolder && folders(folder).stream().anyMatch(Files::isDirectory)) {
-                return places;
+                return candidates;
             }
             if (parts.group("optional") == null) {
                 throw refusal(location, "it does not exist here");
@@ -97,11 +97,11 @@ record ConfigLocations(List<Path> named, List<String> names, Set<String> ignored
                 throw refusal(location, "it is missing here, and may exist in the application's working directory");
             }
         }
-        return places;
+        return candidates;
     }
 
     /** Returns files such as {@code application.yml}, or with a suffix such as {@code -prod} those of a profile. */
-    List<Place> inFolder(Path folder, String suffix) {
+    List<Candidate> inFolder(Path folder, String suffix) {
         return names.stream()
                 .flatMap(name -> ENDINGS.stream().map(ending -> name + suffix + ending))
                 .flatMap(name -> existing(folder, name, "", suffix).stream())
@@ -109,12 +109,12 @@ record ConfigLocations(List<Path> named, List<String> names, Set<String> ignored
     }
 
     /** A file that this user may not see counts as existing, so that reading it fails. */
-    static List<Place> existing(Path folder, String name, String format, String suffix) {
+    static List<Candidate> existing(Path folder, String name, String format, String suffix) {
         return folders(folder).stream()
                 .filter(each -> !Files.isRegularFile(each))
                 .map(each -> each.resolve(name))
                 .filter(file -> !Files.notExists(file))
-                .map(file -> new Place(file, format, !suffix.isEmpty()))
+                .map(file -> new Candidate(file, format, !suffix.isEmpty()))
                 .toList();
     }
 

@@ -50,7 +50,7 @@ record ConfigSource(
         return new ConfigSource(name, written, relaxed, isShared, isEnvironment, reason);
     }
 
-    /** Refuses to go on if the value of this key is a guess. */
+    /** Refuses to continue if the value of this key is a guess. */
     void requireCertain(String key) {
         if (doubt != null) {
             throw new ConfigurationException(name + " sets " + key + ", but coordctl cannot tell whether the"

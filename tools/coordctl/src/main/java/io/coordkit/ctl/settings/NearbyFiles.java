@@ -1,7 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.config.internal.ConfigText;
-import io.coordkit.ctl.settings.ConfigLocations.Place;
+import io.coordkit.ctl.settings.ConfigLocations.Candidate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 record NearbyFiles(ConfigLocations locations) {
     /** @param isWeaker whether all named files would win over this one */
-    record Found(Place place, boolean isWeaker) {}
+    record Found(Candidate candidate, boolean isWeaker) {}
 
     List<Found> find(Collection<String> profiles) {
         List<Path> usual = locations.named().stream()
@@ -37,17 +37,17 @@ record NearbyFiles(ConfigLocations locations) {
         List<Found> found = new ArrayList<>();
         for (Path home : homes) {
             refuseSpringCloud(home);
-            List<Place> places = suffixes.stream()
+            List<Candidate> candidates = suffixes.stream()
                     .flatMap(suffix -> Stream.of("", "config", "config/*")
                             .flatMap(folder -> locations.inFolder(home.resolve(folder), suffix).stream()))
                     .toList();
-            List<Path> order = places.stream().map(Place::path).toList();
-            for (Place place : places) {
+            List<Path> order = candidates.stream().map(Candidate::path).toList();
+            for (Candidate candidate : candidates) {
                 boolean isWeaker = usual.stream()
                         .allMatch(file -> order.contains(file)
-                                ? order.indexOf(file) > order.indexOf(place.path())
-                                : !place.isOfProfile() && isOfProfile(file));
-                found.add(new Found(place, isWeaker));
+                                ? order.indexOf(file) > order.indexOf(candidate.path())
+                                : !candidate.isOfProfile() && isOfProfile(file));
+                found.add(new Found(candidate, isWeaker));
             }
         }
         return found;
@@ -62,7 +62,7 @@ record NearbyFiles(ConfigLocations locations) {
         ConfigLocations bootstrap = new ConfigLocations(List.of(), List.of("bootstrap"), Set.of());
         Stream.of("", "config")
                 .flatMap(folder -> bootstrap.inFolder(home.resolve(folder), "").stream())
-                .map(Place::path)
+                .map(Candidate::path)
                 .filter(file -> !locations.ignored().contains(file.toString()))
                 .filter(file -> ConfigText.read(file).contains("spring"))
                 .findFirst()

@@ -35,13 +35,13 @@ final class OverridingSources {
         // These include the options in JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS, which the application gets too.
         Map<String, String> properties = new HashMap<>();
         System.getProperties().stringPropertyNames().forEach(key -> properties.put(key, System.getProperty(key, "")));
-        int placeOfJson = sources.size();
+        int positionOfJson = sources.size();
         sources.add(ConfigSource.shared("system property", properties, false));
         sources.add(ConfigSource.shared("variable", variables, true));
         new ConfigSources(List.copyOf(sources), List.of())
                 .raw(JSON)
                 .filter(text -> !text.isBlank())
-                .ifPresent(text -> sources.add(placeOfJson, json(text)));
+                .ifPresent(text -> sources.add(positionOfJson, json(text)));
         return sources;
     }
 

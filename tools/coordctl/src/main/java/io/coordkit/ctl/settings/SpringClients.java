@@ -27,7 +27,7 @@ final class SpringClients {
     private final Map<String, String> settings;
     private final String key;
 
-    /** What stands before {@code user} and {@code password} in the keys of this store. */
+    /** The prefix before {@code user} and {@code password} in the keys of this store. */
     private final String start;
 
     private SpringClients(ConfigSources sources, Set<String> ignored, Map<String, String> settings, String key) {

@@ -124,8 +124,8 @@ final class YamlDocuments {
         return scalar.getValue().replace(MARKER, "");
     }
 
-    private ConfigurationException refusal(@Nullable Mark place, String reason) {
+    private ConfigurationException refusal(@Nullable Mark position, String reason) {
         return new ConfigurationException(
-                file + (place == null ? "" : ", line " + (place.getLine() + 1)) + ": " + reason);
+                file + (position == null ? "" : ", line " + (position.getLine() + 1)) + ": " + reason);
     }
 }

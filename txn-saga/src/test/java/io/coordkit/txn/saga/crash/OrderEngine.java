@@ -22,7 +22,7 @@ final class OrderEngine implements AutoCloseable {
 
     private final OrderMarks marks;
     private final HikariDataSource pool;
-    private final Saga<String> patient;
+    private final Saga<String> longDeadline;
     private final Saga<String> hurried;
     private final Sagas sagas;
 
@@ -30,14 +30,14 @@ final class OrderEngine implements AutoCloseable {
     OrderEngine(String url, OrderMarks marks, int threads, Duration lease) {
         this.marks = marks;
         pool = WatchedCommits.pool(url, threads + 5, marks);
-        patient = definition("patient", Duration.ofHours(1));
+        longDeadline = definition("patient", Duration.ofHours(1));
         hurried = definition("hurried", Duration.ofSeconds(1));
         sagas = Patiently.open(SqlSagas.builder(pool)
                 .lease(lease)
                 .pollInterval(Duration.ofMillis(300))
                 .maxAttempts(Integer.MAX_VALUE)
                 .threads(threads)::open);
-        sagas.register(patient, hurried);
+        sagas.register(longDeadline, hurried);
     }
 
     /** Runs until the process is killed, or its parent has ended. */
@@ -52,7 +52,7 @@ final class OrderEngine implements AutoCloseable {
     }
 
     void start(PaidOrder order) {
-        Patiently.open(() -> sagas.start(order.canTimeOut() ? hurried : patient, order.id(), ""));
+        Patiently.open(() -> sagas.start(order.canTimeOut() ? hurried : longDeadline, order.id(), ""));
     }
 
     private Saga<String> definition(String name, Duration timeout) {

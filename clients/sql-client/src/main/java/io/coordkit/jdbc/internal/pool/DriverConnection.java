@@ -20,7 +20,7 @@ public final class DriverConnection {
 
     /**
      * Ends the connection to the server. The caller still closes the pool's connection. Agroal 2.8 and 3.0 must not see
-     * the abort: they would leave the server's connection open, ignore the close, and lose the place in the pool.
+     * the abort: they would leave the server's connection open, ignore the close, and lose one slot of the pool.
      */
     public static void abort(Connection ofPool) {
         try {

@@ -30,7 +30,7 @@ public final class DriverLogin {
     /**
      * Reads the settings {@code user}, {@code password} and {@code password-file}.
      *
-     * @param keyStart what stands before the three keys, such as {@code worker-}; may be empty
+     * @param keyStart the prefix before the three keys, such as {@code worker-}; may be empty
      * @throws io.coordkit.ConfigurationException if the file cannot be used, or there is also another password. Some
      *     drivers prefer a password in the URL, and would ignore the file
      */

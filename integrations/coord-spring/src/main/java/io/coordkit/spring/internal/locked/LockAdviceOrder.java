@@ -10,12 +10,12 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.core.Ordered;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
-/** Finds the place of the lock among the other advice of a bean. */
+/** Finds the position of the lock among the other advice of a bean. */
 final class LockAdviceOrder {
     private LockAdviceOrder() {}
 
     /**
-     * Moves the lock from the front to its place. The lock always comes after {@code @Async}, so that it belongs to the
+     * Moves the lock from the front to its position. The lock always comes after {@code @Async}, so that it belongs to the
      * thread that does the work.
      *
      * @param order the lock comes after advice with a lower order; if null, after the access checks

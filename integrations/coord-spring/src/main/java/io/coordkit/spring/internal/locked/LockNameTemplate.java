@@ -34,23 +34,23 @@ final class LockNameTemplate {
             Pattern.compile("(?:(?<![\\w.$])([\\w.$]++)|(\\[(?:[ZBCSIJFD]|L[\\w.$]++;)))@[0-9a-f]{1,8}");
 
     private final Method method;
-    private final String place;
+    private final String location;
     private final List<Expression> parts;
 
     /**
-     * @param place the annotation and its method, for messages
+     * @param location the annotation and its method, for messages
      * @throws ConfigurationException if an expression is malformed, or names a parameter that the method lacks
      */
-    LockNameTemplate(Method method, String template, String place) {
+    LockNameTemplate(Method method, String template, String location) {
         this.method = method;
-        this.place = place;
+        this.location = location;
         try {
             Expression parsed = new SpelExpressionParser().parseExpression(template, ParserContext.TEMPLATE_EXPRESSION);
             this.parts = parsed instanceof CompositeStringExpression several
                     ? List.of(several.getExpressions())
                     : List.of(parsed);
         } catch (ExpressionException e) {
-            throw new ConfigurationException(place + ": " + e.getMessage());
+            throw new ConfigurationException(location + ": " + e.getMessage());
         }
         for (Expression part : parts) {
             if (part instanceof SpelExpression expression) {
@@ -63,7 +63,7 @@ final class LockNameTemplate {
     private void requireParameters(SpelNode node) {
         if (node instanceof VariableReference && !isKnown(node.toStringAST().substring(1))) {
             String[] names = NAMES.getParameterNames(method);
-            throw new ConfigurationException(place + ": the method has no parameter " + node.toStringAST() + ". "
+            throw new ConfigurationException(location + ": the method has no parameter " + node.toStringAST() + ". "
                     + (names == null
                             ? "Compile it with the option -parameters"
                             : "Its parameters are " + List.of(names)));
@@ -118,7 +118,7 @@ final class LockNameTemplate {
             return part.getValue(context);
         } catch (EvaluationException e) {
             throw new IllegalArgumentException(
-                    place + ": #{" + part.getExpressionString() + "} fails: " + e.getSimpleMessage(), e);
+                    location + ": #{" + part.getExpressionString() + "} fails: " + e.getSimpleMessage(), e);
         }
     }
 
@@ -149,6 +149,6 @@ final class LockNameTemplate {
     }
 
     private IllegalArgumentException refused(Expression part, String why) {
-        return new IllegalArgumentException(place + ": #{" + part.getExpressionString() + "} " + why);
+        return new IllegalArgumentException(location + ": #{" + part.getExpressionString() + "} " + why);
     }
 }

@@ -26,7 +26,7 @@ final class LockedMethod {
     private static final Pattern BARE_EXPRESSION = Pattern.compile("#[A-Za-z]");
 
     private final Method method;
-    private final String place;
+    private final String location;
     private final LockNameTemplate name;
     private final LockedResultKind kind;
     private final Duration wait;
@@ -36,10 +36,10 @@ final class LockedMethod {
 
     private LockedMethod(Method method, Locked locked, PropertyResolver properties) {
         this.method = method;
-        this.place = "@Locked(\"" + locked.value() + "\") on " + ClassUtils.getQualifiedMethodName(method);
+        this.location = "@Locked(\"" + locked.value() + "\") on " + ClassUtils.getQualifiedMethodName(method);
         boolean scheduled =
                 MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SCHEDULED);
-        this.name = new LockNameTemplate(method, template(locked.value(), properties), place);
+        this.name = new LockNameTemplate(method, template(locked.value(), properties), location);
         this.kind = LockedResultKind.of(method, this::refused);
         this.wait = time("maxWait", locked.maxWait(), properties).orElse(scheduled ? Duration.ZERO : DEFAULT_WAIT);
         this.skips = locked.ifBusy() == IfBusy.SKIP || (locked.ifBusy() == IfBusy.DEFAULT && scheduled);
@@ -101,7 +101,7 @@ final class LockedMethod {
     }
 
     ConfigurationException refused(String why) {
-        return new ConfigurationException(place + ": " + why);
+        return new ConfigurationException(location + ": " + why);
     }
 
     private String template(String text, PropertyResolver properties) {
@@ -176,6 +176,6 @@ final class LockedMethod {
 
     @Override
     public String toString() {
-        return place;
+        return location;
     }
 }

@@ -29,7 +29,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Adds locks to beans with {@link Locked} methods, at the place that {@link LockAdviceOrder} finds. This class runs
+ * Adds locks to beans with {@link Locked} methods, at the position that {@link LockAdviceOrder} finds. This class runs
  * before the one for {@code @Scheduled}, which then calls the method with its lock.
  */
 final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor

@@ -274,7 +274,7 @@ public final class SagaSection implements Section, StoredValues {
         return "is settled. " + choice.next() + ". See: " + TxnCommands.saga("show", before.id());
     }
 
-    /** By the time of the second look, a compensation may already have run and failed. */
+    /** By the time of the second read, a compensation may already have run and failed. */
     private static String cancelled(SagaDetails before, Optional<SagaDetails> after) {
         Optional<Instant> attentionSince = after.flatMap(SagaDetails::attentionSince);
         String see = " See: " + TxnCommands.saga("show", before.id());

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of an item, with one lane for each step or branch. The stores keep no time for a finished call. So a column
- * is a place in the order of the calls, and has no duration.
+ * is a position in the order of the calls, and has no duration.
  *
  * @param start the left end of the axis
  * @param end the right end
@@ -28,7 +28,7 @@ public record Timeline(Mark start, Mark end, List<Lane> lanes) {
 
     /** The words at one end of the axis. The time is null if it is unknown, or is the present. */
     public record Mark(String words, @Nullable Instant time) {
-        static final Mark NOW = new Mark("Now", null);
+        public static final Mark NOW = new Mark("Now", null);
     }
 
     /**

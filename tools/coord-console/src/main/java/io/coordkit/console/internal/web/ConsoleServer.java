@@ -84,12 +84,12 @@ public final class ConsoleServer implements AutoCloseable {
             throws IOException {
         record Shown(int parts, ConsoleHandler handler) {}
         Threads threads = Threads.ofOpener();
-        Supplier<Shown> look = () -> new Shown(
+        Supplier<Shown> current = () -> new Shown(
                 kit.openParts().size(),
                 new ConsoleHandler(identity, LiveSections.of(LiveParts.of(kit)), isReadOnly, threads));
-        AtomicReference<Shown> shown = new AtomicReference<>(look.get());
+        AtomicReference<Shown> shown = new AtomicReference<>(current.get());
         Supplier<ConsoleHandler> handler =
-                () -> shown.updateAndGet(last -> last.parts() == kit.openParts().size() ? last : look.get())
+                () -> shown.updateAndGet(last -> last.parts() == kit.openParts().size() ? last : current.get())
                         .handler();
         return start(handler, threads, port, null);
     }

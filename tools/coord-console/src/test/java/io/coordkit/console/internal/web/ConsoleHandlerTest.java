@@ -50,20 +50,19 @@ class ConsoleHandlerTest {
         hanging.before = repaired::join;
         ConsoleHandler handler = new ConsoleHandler(
                 Parcels.OWNER, List.of(hanging, fine), true, Threads.ofOpener(), Duration.ofMillis(20));
-        Duration patience = Duration.ofMinutes(1);
+        Duration maxWait = Duration.ofMinutes(1);
         try {
             assertThat(rows(handler, "parcels")).contains("did not answer");
-            Patiently.await(
-                    "a refusal", patience, () -> rows(handler, "parcels").contains("earlier requests"));
+            Patiently.await("a refusal", maxWait, () -> rows(handler, "parcels").contains("earlier requests"));
             Patiently.await(
                     "the other section",
-                    patience,
+                    maxWait,
                     () -> rows(handler, "parcels-2").contains("p1"));
         } finally {
             repaired.complete(true);
         }
         Patiently.await(
-                "the repaired store", patience, () -> rows(handler, "parcels").contains("\"rows\""));
+                "the repaired store", maxWait, () -> rows(handler, "parcels").contains("\"rows\""));
     }
 
     @Test

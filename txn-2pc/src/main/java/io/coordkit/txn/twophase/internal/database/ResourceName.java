@@ -32,7 +32,7 @@ public final class ResourceName {
     private static final int OWNERS = RADIX * RADIX * RADIX * RADIX;
 
     private final QualifiedTable table;
-    private final String place;
+    private final String schemaPrefix;
     private final String key;
 
     /**
@@ -42,9 +42,9 @@ public final class ResourceName {
      */
     public ResourceName(QualifiedTable table, Optional<String> schema, String user) {
         this.table = table;
-        this.place = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
+        this.schemaPrefix = schema.map(name -> Integer.toString(name.hashCode(), RADIX) + ' ')
                 .orElse("");
-        this.key = place + user;
+        this.key = schemaPrefix + user;
     }
 
     /**
@@ -93,7 +93,7 @@ public final class ResourceName {
     public boolean isOwnerOfAnotherUser(Statements sql, String owner) throws SQLException {
         String query = "SELECT home FROM " + table + " WHERE name = ?";
         return sql.list(row -> row.getString(1), query, owner).stream()
-                .anyMatch(home -> home.startsWith(OWNER + place) && !home.equals(OWNER + key));
+                .anyMatch(home -> home.startsWith(OWNER + schemaPrefix) && !home.equals(OWNER + key));
     }
 
     /** Stores a participant's name under this code, unless the code is taken. Returns the code's name. */

@@ -104,7 +104,7 @@ public final class DirectoryDisk implements LogDisk {
     }
 
     @Override
-    public String place() {
+    public String location() {
         return directory.toString();
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 public interface LogDisk extends Closeable {
 
     /** The path of the files, for messages. */
-    String place();
+    String location();
 
     /** The names of all files except the lock file. */
     List<String> files() throws IOException;

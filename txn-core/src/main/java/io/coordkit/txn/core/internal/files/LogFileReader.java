@@ -79,7 +79,7 @@ public final class LogFileReader {
                             + " has interrupted this write, and no caller has had an answer that depends on it. So"
                             + " these bytes are ignored",
                     newest.file(),
-                    disk.place(),
+                    disk.location(),
                     newest.torn(),
                     newest.end());
         }
@@ -111,7 +111,7 @@ public final class LogFileReader {
             logger.warn(
                     "The transaction log's file {} in {} is ignored, because a crash has interrupted its first write",
                     image.file(),
-                    disk.place());
+                    disk.location());
         }
         return null;
     }
@@ -121,7 +121,7 @@ public final class LogFileReader {
         if (file == null) {
             throw new TxnException(
                     Kind.NOT_CONFIGURED,
-                    "The transaction log in " + disk.place() + " lacks the file " + SegmentFiles.name(segment)
+                    "The transaction log in " + disk.location() + " lacks the file " + SegmentFiles.name(segment)
                             + ", to which a newer one refers: restore it from a copy. Nothing was changed",
                     null);
         }

@@ -155,7 +155,7 @@ public final class LogWriter implements AutoCloseable {
         logger.warn(
                 "The transaction log in {} could not write, so {} requests fail. It tries again at the next request:"
                         + " {}",
-                files.disk().place(),
+                files.disk().location(),
                 together.size(),
                 cause.toString());
     }

@@ -45,7 +45,7 @@ public final class SegmentFiles {
             logger.warn(
                     "{} in {} is not needed any more but could not be removed: {}",
                     name(segment),
-                    disk.place(),
+                    disk.location(),
                     e.toString());
         }
     }

@@ -84,7 +84,7 @@ public final class SegmentWriter {
                         "The transaction log could not write to {} in {} and begins another file; {} bytes of {} are"
                                 + " valid: {}",
                         SegmentFiles.name(highest),
-                        disk.place(),
+                        disk.location(),
                         chain.previousEnd(),
                         SegmentFiles.name(chain.previous()),
                         e.toString());
@@ -129,7 +129,7 @@ public final class SegmentWriter {
                 logger.error(
                         "The transaction log in {} had too little memory. Until this process restarts, the log removes"
                                 + " no old files and needs more and more disk space. Restart the process soon. {}",
-                        disk.place(),
+                        disk.location(),
                         Runbook.INTERNAL_TASK.see());
             }
         }
@@ -192,7 +192,9 @@ public final class SegmentWriter {
             file.close();
         } catch (IOException e) {
             logger.debug(
-                    "A segment in {} could not be closed. Its valid part is on disk: {}", disk.place(), e.toString());
+                    "A segment in {} could not be closed. Its valid part is on disk: {}",
+                    disk.location(),
+                    e.toString());
         }
     }
 

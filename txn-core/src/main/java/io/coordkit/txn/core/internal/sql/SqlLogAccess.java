@@ -107,7 +107,7 @@ public record SqlLogAccess(
                 : new Scanned(entry(row), true);
     }
 
-    /** An entry that has changed meanwhile keeps its place in the scan. */
+    /** An entry that has changed meanwhile keeps its position in the scan. */
     private TxnEntry withBranches(Statements sql, TxnEntry entry) throws SQLException {
         return read(sql, entry.gid(), "")
                 .filter(now -> now.status().decided().equals(entry.status().decided()))

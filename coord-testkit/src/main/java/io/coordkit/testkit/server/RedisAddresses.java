@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param network the network of the containers; null if the servers run as processes
  * @param certificates the certificates for TLS; null without TLS. Servers with TLS always run as processes
  */
-record RedisPlaces(
+record RedisAddresses(
         Queue<Integer> ports,
         @Nullable SharedNetwork network,
         @Nullable TestCertificates certificates) {
@@ -21,11 +21,11 @@ record RedisPlaces(
      * @param options the command-line options of the servers. Some options require a process; see
      *     {@link ServerSources#inContainer}
      */
-    static RedisPlaces find(int count, @Nullable TestCertificates certificates, String... options) {
+    static RedisAddresses find(int count, @Nullable TestCertificates certificates, String... options) {
         List<Integer> ports =
                 IntStream.range(0, count).mapToObj(i -> FreePort.findWithBus()).toList();
         boolean contained = certificates == null && ServerSources.here().inContainer(ServerKind.REDIS, options);
-        return new RedisPlaces(new ArrayDeque<>(ports), contained ? SharedNetwork.of(ports) : null, certificates);
+        return new RedisAddresses(new ArrayDeque<>(ports), contained ? SharedNetwork.of(ports) : null, certificates);
     }
 
     /** Removes and returns the port for the next server. */
