@@ -54,7 +54,7 @@ public final class RestrictedConnection {
 
     private final CommitBlocker keeper;
     private final Connection connection;
-    private final LentPgDriver driver;
+    private final RestrictedPgDriver driver;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition answered = lock.newCondition();
     /** Calls that the original connection has not answered; guarded by the lock. */
@@ -74,9 +74,9 @@ public final class RestrictedConnection {
         this.keeper = keeper;
         this.owner = owner;
         this.showsDriver = showsDriver;
-        this.connection = (Connection) proxy(Connection.class, new Lent(session, null, null, false));
-        this.driver =
-                new LentPgDriver(session, keeper, (type, target) -> proxy(type, new Lent(target, null, null, false)));
+        this.connection = (Connection) proxy(Connection.class, new Restricted(session, null, null, false));
+        this.driver = new RestrictedPgDriver(
+                session, keeper, (type, target) -> proxy(type, new Restricted(target, null, null, false)));
     }
 
     /** The connection for the code that must not end the transaction. */
@@ -180,13 +180,13 @@ public final class RestrictedConnection {
         }
     }
 
-    private static Object proxy(Class<?> type, Lent lent) {
+    private static Object proxy(Class<?> type, Restricted lent) {
         Class<?> loaded = DriverCalls.isJdbc(type) ? RestrictedConnection.class : type;
         return Proxy.newProxyInstance(loaded.getClassLoader(), new Class<?>[] {type}, lent);
     }
 
     /** Wraps the connection, or an object that the connection has created. */
-    private final class Lent implements InvocationHandler {
+    private final class Restricted implements InvocationHandler {
         private final Object target;
         /** The wrapper of the object that has created the target; null for the connection. */
         private final @Nullable Object maker;
@@ -197,7 +197,7 @@ public final class RestrictedConnection {
 
         private volatile Duration queryTimeout = Duration.ZERO;
 
-        Lent(Object target, @Nullable Object maker, @Nullable String prepared, boolean watched) {
+        Restricted(Object target, @Nullable Object maker, @Nullable String prepared, boolean watched) {
             this.prepared = prepared;
             this.target = target;
             this.maker = maker;
@@ -340,7 +340,7 @@ public final class RestrictedConnection {
             for (int i = 0; arguments != null && i < arguments.length; i++) {
                 if (arguments[i] instanceof Array array
                         && array instanceof Proxy
-                        && Proxy.getInvocationHandler(array) instanceof Lent wrapper) {
+                        && Proxy.getInvocationHandler(array) instanceof Restricted wrapper) {
                     arguments[i] = wrapper.target; // drivers expect their own class
                 }
             }
@@ -358,11 +358,11 @@ public final class RestrictedConnection {
                 open.add(made);
             }
             if (answer instanceof Array && !showsDriver) { // its result set leads to the connection
-                return proxy(Array.class, new Lent(answer, proxy, null, false));
+                return proxy(Array.class, new Restricted(answer, proxy, null, false));
             }
             for (Class<?> type : WRAPPED) {
                 if (answer != null && type.isInstance(answer)) {
-                    return proxy(type, new Lent(answer, proxy, sql, watch));
+                    return proxy(type, new Restricted(answer, proxy, sql, watch));
                 }
             }
             return answer;

@@ -10,12 +10,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interfaces of PostgreSQL's driver on a borrowed connection, mainly for {@code COPY}. Only listed methods are
+ * The interfaces of PostgreSQL's driver on a restricted connection, mainly for {@code COPY}. Only listed methods are
  * allowed, because others run SQL or return objects that could not be taken back. The driver's types are found by
  * their names, because Coordkit is not compiled against the driver. {@link RestrictedConnection} wraps all objects, and passes
  * the driver's own methods to this class. As thread-safe as the connection.
  */
-final class LentPgDriver {
+final class RestrictedPgDriver {
     private static final String BASE = "org.postgresql.core.BaseConnection";
     private static final Set<String> TYPES = Set.of("org.postgresql.PGConnection", BASE);
     private static final Set<String> HARMLESS = Set.of(
@@ -37,7 +37,7 @@ final class LentPgDriver {
     private record Copy(Class<?> type, Object operation) {}
 
     /** @param lend wraps an object as the given interface */
-    LentPgDriver(Connection session, CommitBlocker guard, BiFunction<Class<?>, Object, Object> lend) {
+    RestrictedPgDriver(Connection session, CommitBlocker guard, BiFunction<Class<?>, Object, Object> lend) {
         this.session = session;
         this.guard = guard;
         this.lend = lend;
