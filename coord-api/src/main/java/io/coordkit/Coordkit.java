@@ -96,11 +96,17 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no locks were configured
      */
     public LockClient locks() {
-        return part(PartKey.LOCKS, "No locks configured: set coordkit.locks.uri or call builder().locks(...)");
+        return part(PartKey.LOCKS, "No locks configured", "Set coordkit.locks.uri");
     }
 
-    private <T extends AutoCloseable> T part(PartKey<T> key, String ifMissing) {
-        return parts.part(key).orElseThrow(() -> new IllegalStateException(ifMissing));
+    /** Only the starter, {@link #open} and {@link #builder} create kits that lack a part. */
+    private <T extends AutoCloseable> T part(PartKey<T> key, String missing, String remedy) {
+        return parts.part(key).orElseThrow(() -> missing(missing, remedy));
+    }
+
+    private static IllegalStateException missing(String problem, String remedy) {
+        return new IllegalStateException(
+                problem + ". " + remedy + ". A kit from Coordkit.on(dataSource) needs no such setting");
     }
 
     /**
@@ -110,8 +116,9 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      */
     public IdGenerator ids(String tag) {
         return parts.part(PartKey.ids(tag))
-                .orElseThrow(() -> new IllegalStateException("No ids configured for tag '" + tag + "', only for "
-                        + idTags() + ": set coordkit.ids." + tag + ".type or call builder().ids(...)"));
+                .orElseThrow(() -> missing(
+                        "No ids configured for tag '" + tag + "', only for " + idTags(),
+                        "Set coordkit.ids." + tag + ".type and the store of that tag"));
     }
 
     /** Returns the tags that have an open id generator, in alphabetical order. */
@@ -129,7 +136,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws IllegalStateException if no TCC coordinator was configured
      */
     public Tcc tcc() {
-        return part(PartKey.TCC, "No TCC configured: set coordkit.tcc.* or call builder().tcc(...)");
+        return part(PartKey.TCC, "No TCC configured", "Add the module txn-tcc, and set coordkit.tcc.log");
     }
 
     /**
@@ -140,7 +147,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     public TwoPhase twoPhase() {
         return part(
                 PartKey.TWO_PHASE,
-                "No two-phase commit configured: set coordkit.two-phase.* or call builder().twoPhase(...)");
+                "No two-phase commit configured",
+                "Add the module txn-2pc, and set coordkit.two-phase.log");
     }
 
     /**
@@ -151,8 +159,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     public Outbox outbox() {
         return part(
                 PartKey.OUTBOX,
-                "No outbox or inbox configured: add the module txn-outbox, and set coordkit.outbox.database"
-                        + " or call builder().outbox(...)");
+                "No outbox or inbox configured",
+                "Add the module txn-outbox, and set coordkit.outbox.database");
     }
 
     /**
@@ -165,16 +173,12 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Returns the object that starts and finds sagas. Declare your definitions by {@link CoordkitSetup#saga}, or pass
-     * them to {@link Sagas#register} when the application starts.
+     * Returns the object that starts and finds sagas. Declare your definitions by {@link CoordkitSetup#saga}.
      *
      * @throws IllegalStateException if no sagas were configured
      */
     public Sagas sagas() {
-        return part(
-                PartKey.SAGAS,
-                "No sagas configured: add the module txn-saga, and set coordkit.sagas.database"
-                        + " or call builder().sagas(...)");
+        return part(PartKey.SAGAS, "No sagas configured", "Add the module txn-saga, and set coordkit.sagas.database");
     }
 
     /**
@@ -184,7 +188,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      */
     public int port() {
         return parts.port()
-                .orElseThrow(() -> new IllegalStateException("This Coordkit has no server: call listen(...)"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "This Coordkit has no server: open it with Coordkit.on(...).listen(...)"));
     }
 
     /**

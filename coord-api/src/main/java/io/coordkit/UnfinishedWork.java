@@ -1,6 +1,7 @@
 package io.coordkit;
 
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.saga.SagaAdmin;
@@ -110,7 +111,8 @@ final class UnfinishedWork {
                 + admin.blocked(backlog.destination(), "", 1).stream()
                         .findFirst()
                         .map(failed -> why(failed.lastError()))
-                        .orElse(". None has failed, so check that a process delivers to that name, and gets answers");
+                        .orElse(". None has failed, so either the destination does not answer, or no process has it. "
+                                + Remedy.addDestination(backlog.destination()));
     }
 
     private static String why(String error) {

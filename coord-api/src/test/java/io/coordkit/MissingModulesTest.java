@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,24 @@ class MissingModulesTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> kit.inbox("billing"))
                     .withMessageContainingAll("inbox", "txn-outbox", "coordkit.outbox.database");
+        }
+    }
+
+    @Test
+    void partsThatTheKitLacks_nameTheirSetting_andCoordkitOn() {
+        try (Coordkit kit = Coordkit.builder().build()) {
+            Map<String, ThrowingCallable> uses = Map.of(
+                    "coordkit.locks.uri", kit::locks,
+                    "coordkit.ids.order.type", () -> kit.ids("order"),
+                    "coordkit.tcc.log", kit::tcc,
+                    "coordkit.two-phase.log", kit::twoPhase,
+                    "coordkit.sagas.database", kit::sagas,
+                    "coordkit.outbox.database", () -> kit.inbox("billing"));
+
+            uses.forEach((setting, use) -> assertThatIllegalStateException()
+                    .isThrownBy(use)
+                    .withMessageContainingAll(setting, "Coordkit.on(dataSource)")
+                    .withMessageNotContaining("builder"));
         }
     }
 

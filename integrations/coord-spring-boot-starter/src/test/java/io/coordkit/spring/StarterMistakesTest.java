@@ -98,6 +98,15 @@ class StarterMistakesTest {
     }
 
     @Test
+    void missingDataSource_isNamed() {
+        runner.withPropertyValues("coordkit.locks.uri=app:database")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("spring-boot-starter-jdbc", "spring.datasource.url"));
+    }
+
+    @Test
     void lazyLocks_letTheApplicationStartWithoutRedis_andTheOperatorSeesWhy() throws IOException {
         List<String> backends = new CopyOnWriteArrayList<>();
         try (Socket reserved = new Socket()) { // refuses connections, because it does not listen

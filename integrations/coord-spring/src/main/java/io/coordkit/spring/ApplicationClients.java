@@ -106,9 +106,16 @@ final class ApplicationClients {
                 }
             }
         }
-        throw new ConfigurationException(
-                key + " is " + PREFIX + word + ", but the application has no such client. Add its"
-                        + " starter, such as spring-boot-starter-data-redis, or write the address of the store");
+        throw new ConfigurationException(key + " is " + PREFIX + word + ", but the application has no such client. "
+                + howToAdd(word) + ". Or write the address of the store");
+    }
+
+    private static String howToAdd(String word) {
+        return switch (word) {
+            case "database" -> "Add spring-boot-starter-jdbc, and set spring.datasource.url";
+            case "redis" -> "Add spring-boot-starter-data-redis";
+            default -> "Define a bean of type " + String.join(" or ", TYPES.getOrDefault(word, List.of()));
+        };
     }
 
     private NamedBeanHolder<?> byName(String key, String name) {

@@ -62,7 +62,7 @@ class StuckTransactionsTest {
 
         assertThat(shop.listed("attention")).containsExactly("order");
         String advice = shop.shown("order", "what to do");
-        assertThat(advice).contains("register it");
+        assertThat(advice).contains("add it with participant(...)");
         shop.registered.add("stock");
         shop.follow(advice);
         assertAStartEndsIt();

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException.Kind;
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
@@ -63,7 +64,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
             TxnStart start,
             Supplier<Duration> timeLeft,
             AtomicInteger serial) {
-        this.branches = new EnlistedBranches(gid, coordinator.participants());
+        this.branches = new EnlistedBranches(gid, "two-phase", coordinator.participants());
         this.coordinator = coordinator;
         this.databases = databases;
         this.start = start;
@@ -133,8 +134,9 @@ public final class XaTransaction implements TwoPhaseTransaction {
     private OpenDatabase database(String resource) {
         OpenDatabase database = databases.get(resource);
         if (database == null) {
-            throw new IllegalArgumentException("resource must be one of "
-                    + databases.keySet().stream().sorted().toList() + ", was '" + resource + "'");
+            throw new IllegalArgumentException(
+                    "This service has no database '" + resource + "' for two-phase commits, only "
+                            + databases.keySet().stream().sorted().toList() + ". " + Remedy.addXaDatabase(resource));
         }
         return database;
     }

@@ -19,7 +19,7 @@ public final class Enlistment {
     private final EnlistedBranches branches;
 
     public Enlistment(String gid, Set<String> participants) {
-        this.branches = new EnlistedBranches(gid, participants);
+        this.branches = new EnlistedBranches(gid, "tcc", participants);
     }
 
     public String gid() {

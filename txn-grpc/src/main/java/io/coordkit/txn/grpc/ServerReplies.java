@@ -1,6 +1,7 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.BranchReply;
 import io.grpc.Status;
@@ -80,7 +81,7 @@ final class ServerReplies {
         return RefusalStatuses.toStatus(new BranchReply.Refused(
                 BranchReply.Code.UNKNOWN_PARTICIPANT,
                 "no participant '" + participant + "' is served here, only "
-                        + served.keySet().stream().sorted().toList()));
+                        + served.keySet().stream().sorted().toList() + ". " + Remedy.SERVE_PARTICIPANT));
     }
 
     static StatusException malformed(IllegalArgumentException reason) {

@@ -2,6 +2,7 @@ package io.coordkit.txn.http;
 
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.ServedCalls;
@@ -77,7 +78,8 @@ final class BranchCallDispatcher {
     static TryReply unknown(String participant, Map<String, ?> served) {
         return TryReply.of(new BranchReply.Refused(
                 BranchReply.Code.UNKNOWN_PARTICIPANT,
-                "no participant '" + participant + "' is served here, only " + names(served)));
+                "no participant '" + participant + "' is served here, only " + names(served) + ". "
+                        + Remedy.SERVE_PARTICIPANT));
     }
 
     CompletionStage<HttpAnswer> inquiry(ReceivedRequest request) {

@@ -150,8 +150,11 @@ abstract class ServerCases {
     final void anUnknownParticipantIsRefused_anUnknownLogGivesNoAnswer() throws Exception {
         BranchCall call = new BranchCall("g", "1", "other", Operation.TRY, 1, ORIGIN, payload(""), "");
         assertThat(get(client.call(call)))
-                .isEqualTo(new BranchReply.Refused(
-                        BranchReply.Code.UNKNOWN_PARTICIPANT, "no participant 'other' is served here, only [stock]"));
+                .isEqualTo(
+                        new BranchReply.Refused(
+                                BranchReply.Code.UNKNOWN_PARTICIPANT,
+                                "no participant 'other' is served here, only [stock]. Check the name and the URL, or offer the"
+                                        + " participant at that service with Coordkit.on(...).serve(...). In Spring, define it as a bean there"));
         try (InquiryEndpoint log = inquiries(url)) {
             assertThat(failure(log.ask(new Inquiry("g", "1", new TxnOrigin("other", "c/1", 1, Instant.EPOCH)))))
                     .hasMessageContaining("log 'other' is not served here");

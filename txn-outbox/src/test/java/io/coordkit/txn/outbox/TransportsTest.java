@@ -193,7 +193,10 @@ class TransportsTest {
                 .hasMessageContaining("The destination failed")
                 .hasMessageNotContaining("private");
         assertThatThrownBy(() -> client.deliver(Message.of("m1", "mail", null, new byte[0])))
-                .hasMessageContaining("no destination 'mail' is served here, only [billing, broken]");
+                .hasMessageContainingAll(
+                        "no destination 'mail' is served here, only [billing, broken]",
+                        "Coordkit.on(...).serve(...)",
+                        "coordkit.http.destinations");
         assertThatThrownBy(() -> client(uri, "another-secret-of-the-tests").deliver(MESSAGE))
                 .hasMessageContaining("secret");
         assertThat(received).isEmpty();

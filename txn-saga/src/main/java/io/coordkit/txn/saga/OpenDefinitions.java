@@ -106,13 +106,13 @@ final class OpenDefinitions {
         String remedy = changed.isPresent()
                 ? keepBoth(lost)
                 : "Start a process that registers exactly these steps as version " + lost.version()
-                        + ". If another definition has that version now, register both";
+                        + ", in saga(...) or as a Spring bean. If another definition has that version now, register both";
         return new MissingDefinition(lost.name(), lost.version(), lost.sagas(), problem, remedy);
     }
 
     /** A new version number alone would strand the sagas that have already started with the changed steps. */
     private static String keepBoth(Definition old) {
         return "Register both definitions as version " + old.version()
-                + " until that version has no open sagas, and start new sagas with a new version";
+                + ", with saga(...) or as Spring beans, until that version has no open sagas. Start new sagas with a new version";
     }
 }

@@ -8,6 +8,7 @@ import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.concurrent.BoundedClose;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
@@ -114,8 +115,7 @@ final class SagaEngine {
         for (String participant : steps.participants()) {
             if (!options.participants().containsKey(participant)) {
                 throw new ConfigurationException(saga + " calls participant '" + participant + "', which is not"
-                        + " configured. Set coordkit.sagas.participants." + participant
-                        + ", or call participant(...) of the builder");
+                        + " configured. " + Remedy.addSagaParticipant(participant));
             }
         }
         return new SagaPlan<>(

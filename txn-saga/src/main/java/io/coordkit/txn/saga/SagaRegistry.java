@@ -1,5 +1,6 @@
 package io.coordkit.txn.saga;
 
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.saga.Saga;
 import java.util.ArrayList;
@@ -74,8 +75,7 @@ final class SagaRegistry {
                     registered.keySet().stream().map(Saga::toString).anyMatch(definition.toString()::equals);
             throw new IllegalStateException(definition + " is not registered"
                     + (hasNamesake ? " with this definition" : "")
-                    + ". Keep the definition in a constant. When the application starts, pass it to saga(...) of"
-                    + " Coordkit.on or to register, or make it a Spring bean");
+                    + ". Keep the definition in a constant. " + Remedy.ADD_SAGA);
         }
         return plan;
     }

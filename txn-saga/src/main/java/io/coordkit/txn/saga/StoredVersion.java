@@ -23,8 +23,9 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
     <R> Optional<R> result(SagaStep<?, R> step) {
         Optional<byte[]> bytes = StepResults.bytes(row, step);
         if (bytes.isPresent() && step.result().isPresent() && !mayRead(step, bytes.get())) {
-            throw new IllegalStateException(started() + ", and the given step '" + step.name() + "' could misread its"
-                    + " result. Register that version, and pass its step. status().version() tells the version");
+            throw new IllegalStateException(
+                    started() + ", and the given step '" + step.name() + "' could misread its"
+                            + " result. Add that version with saga(...) or as a Spring bean, and pass its step. status().version() tells the version");
         }
         return StepResults.read(row, step);
     }
@@ -111,7 +112,7 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
         if (!isSame) {
             throw new IllegalArgumentException(started()
                     + (own == null
-                            ? ". Register that version, so that the inputs can be compared"
+                            ? ". Add that version with saga(...) or as a Spring bean, so that the inputs can be compared"
                             : ", for which this is another input")
                     + ". If this start is a repeat, get the saga by find(id). With a new id, it would run twice");
         }

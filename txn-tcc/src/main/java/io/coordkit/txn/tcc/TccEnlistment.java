@@ -46,7 +46,7 @@ final class TccEnlistment implements TccTransaction {
     private @Nullable RuntimeException failedCall;
 
     TccEnlistment(String gid, CoordinatorEngine coordinator, TxnTerms terms) {
-        this.branches = new EnlistedBranches(gid, coordinator.participants());
+        this.branches = new EnlistedBranches(gid, "tcc", coordinator.participants());
         this.coordinator = coordinator;
         this.terms = terms;
     }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.internal.FailureText;
@@ -44,7 +45,7 @@ public final class AnswerText {
                         ? refused.reason()
                         : "it does not support this transaction; the application's log has the cause";
             case STALE_EPOCH -> "another coordinator has taken over the transaction";
-            case UNKNOWN_PARTICIPANT -> "no participant of that name is served there";
+            case UNKNOWN_PARTICIPANT -> "no participant of that name is served there. " + Remedy.SERVE_PARTICIPANT;
         };
     }
 

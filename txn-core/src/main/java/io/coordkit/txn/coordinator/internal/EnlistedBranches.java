@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.TxnBranch;
@@ -14,14 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EnlistedBranches {
     private final String gid;
+    private final String part;
     private final Set<String> participants;
     private final List<TxnBranch> branches = new ArrayList<>();
     private @Nullable TxnException broken;
     private boolean ended;
 
-    /** @param participants the names of the participants that can get a branch */
-    public EnlistedBranches(String gid, Set<String> participants) {
+    /**
+     * @param part the coordinator's name in the settings, such as {@code tcc}
+     * @param participants the names of the participants that can get a branch
+     */
+    public EnlistedBranches(String gid, String part, Set<String> participants) {
         this.gid = gid;
+        this.part = part;
         this.participants = participants;
     }
 
@@ -39,8 +45,8 @@ public final class EnlistedBranches {
      */
     public String enlist(String participant, byte[] payload) {
         if (!participants.contains(participant)) {
-            throw new IllegalArgumentException("participant must be one of "
-                    + participants.stream().sorted().toList() + ", was '" + participant + "'");
+            throw new IllegalArgumentException("This service has no participant '" + participant + "', only "
+                    + participants.stream().sorted().toList() + ". " + Remedy.addParticipant(part, participant));
         }
         String id = Integer.toString(next());
         add(new TxnBranch(id, participant, Payload.of(payload)));

@@ -51,9 +51,8 @@ public final class StoredLogId {
                     Kind.NOT_CONFIGURED,
                     "Coordinator '" + coordinator
                             + "' belongs to another transaction log than the one that was asked. Give each"
-                            + " log its own name by home(...), and the participant an inquiry endpoint for each log."
-                            + " If the other log is lost and this one replaces it, call replaces(\"" + mark
-                            + "\") on the coordinator's builder",
+                            + " service its own name, with Coordkit.on(...).name(...) or the setting coordkit.name, and let the participant ask each service. If the other log is lost and this one replaces it, set coordkit.tcc.replaces or coordkit.two-phase.replaces to "
+                            + mark,
                     null);
         }
         return marked.get().withMark("").toString();

@@ -84,7 +84,8 @@ final class MessageViews {
         String attention = backlog.blocked() == 0 && backlog.oldestAge().compareTo(StoppedMessages.LONG_WAIT) > 0
                 ? "Messages wait for more than " + StoppedMessages.LONG_WAIT.toMinutes()
                         + " minutes, and none has failed. Check that a process delivers to this destination, and keeps"
-                        + " up. " + Runbook.BACKLOG.see()
+                        + " up. A process gets a destination from Coordkit.on(...).destination(...), or in Spring from a"
+                        + " bean or a setting. " + Runbook.BACKLOG.see()
                 : "";
         return new SectionRow(
                 backlog.destination(),
