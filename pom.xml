@@ -489,7 +489,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <excludePackageNames>*.internal:*.internal.*:io.coordkit.txn.coordinator:io.coordkit.txn.grpc.v1</excludePackageNames>
+            <excludePackageNames>*.internal:*.internal.*:io.coordkit.txn.grpc.v1</excludePackageNames>
             <skippedModules>coord-testkit,coord-spring-boot-starter,coord-spring-boot3-starter</skippedModules>
             <!-- Its methods have internal records as parameters, on which the javadoc of JDK 17 crashes. -->
             <sourceFileExcludes>
