@@ -1,7 +1,7 @@
 package io.coordkit.compatibility;
 
 import static io.coordkit.compatibility.UnnamedShop.CARDS;
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,7 +30,7 @@ class NameAfterUpgradeTest {
         try (Bookshop database = new Bookshop(Database.POSTGRESQL);
                 ChildJvm old = ChildJvm.startOn(
                         Released.classPath(Released.FOURTH), UnnamedShop.class, output, database.pool.getJdbcUrl())) {
-            assertThat(old.waitFor(PATIENCE.multipliedBy(2)))
+            assertThat(old.waitFor(MAX_WAIT.multipliedBy(2)))
                     .as(() -> contentOf(output.toFile()))
                     .hasValue(0);
 
@@ -39,8 +39,8 @@ class NameAfterUpgradeTest {
                     .participant(STOCK, Bookshop.stock())
                     .participant(CARDS, UnnamedShop.cards(calls::add))
                     .open()) {
-                shop.awaitIdle(PATIENCE);
-                await("the end of the prepared branches", PATIENCE, () -> UnnamedShop.prepared(database.pool) == 0);
+                shop.awaitIdle(MAX_WAIT);
+                await("the end of the prepared branches", MAX_WAIT, () -> UnnamedShop.prepared(database.pool) == 0);
                 assertThat(shop.twoPhase()
                                 .outcome("alone")
                                 .orElseThrow()

@@ -1,6 +1,6 @@
 package io.coordkit.compatibility;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.kit.PaymentService.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
@@ -33,14 +33,14 @@ class SharedTablesSideBySideTest {
                         database.pool.getJdbcUrl())) {
             Patiently.await(
                     "the old service",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> contentOf(output.toFile()).contains("ready to order"));
             try (Coordkit api = worker.on(database.pool).name("api").open();
                     Coordkit jobs = worker.on(database.pool).name("jobs").open()) {
                 worker.order(api, "order-1");
                 worker.order(jobs, "order-2");
                 old.tell("");
-                assertThat(old.waitFor(PATIENCE)).hasValue(0);
+                assertThat(old.waitFor(MAX_WAIT)).hasValue(0);
 
                 assertRefused(
                         worker.on(database.pool).name("api").set("coordkit.sagas.other-services", "refuse"), "saga");

@@ -1,6 +1,6 @@
 package io.coordkit.compatibility;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -37,12 +37,12 @@ final class UnnamedShop {
                 .open();
         kit.tcc()
                 .begin("decided")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> tx.call(STOCK, "atlas"))
                 .orElseThrow();
         kit.twoPhase()
                 .begin("alone")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> Bookshop.note(tx.connection("books"), "alone"))
                 .orElseThrow();
         // The log of two-phase commit cannot store a decision while this lock is held.
@@ -50,13 +50,13 @@ final class UnnamedShop {
         var unused = Executors.newSingleThreadExecutor()
                 .submit(() -> kit.twoPhase()
                         .begin("prepared")
-                        .timeout(PATIENCE)
+                        .timeout(MAX_WAIT)
                         .run(tx -> Bookshop.note(tx.connection("books"), "half")
                                 + Bookshop.note(tx.connection("more"), "half")));
-        Patiently.await("the prepared branches", PATIENCE, () -> prepared(pool) == 2);
+        Patiently.await("the prepared branches", MAX_WAIT, () -> prepared(pool) == 2);
         kit.tcc()
                 .begin("undecided")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> {
                     tx.call(STOCK, "novel");
                     tx.call(CARDS, "10 euros");

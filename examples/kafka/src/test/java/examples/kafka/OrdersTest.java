@@ -54,7 +54,7 @@ import org.springframework.kafka.listener.DefaultErrorHandler;
 
 /** The code of the manual's page on Kafka works on a real broker, also after the failures that the page names. */
 class OrdersTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final String TRANSACTIONS = "transaction-id-prefix=shop-";
 
     @TempDir
@@ -94,7 +94,7 @@ class OrdersTest {
     void plainProgram_billsEachCommittedOrderOnce_andANewConsumerRepeatsWhatHasFailed() throws Exception {
         Path output = folder.resolve("output");
         try (ChildJvm program = ChildJvm.start(Orders.class, output, broker.address())) {
-            assertThat(program.waitFor(PATIENCE)).hasValue(0);
+            assertThat(program.waitFor(MAX_WAIT)).hasValue(0);
         }
         assertThat(Files.readAllLines(output))
                 .filteredOn(line -> line.startsWith("Billing: "))
@@ -145,7 +145,7 @@ class OrdersTest {
             String id = shop.place("customer-1", "order-1");
             Patiently.await(
                     "more failures than Spring's default allows",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> amounts.contains(3)
                             || Stream.of("order-1", "two").allMatch(value -> failures.getOrDefault(value, 0) > 10));
             assertThat(amounts).containsExactly(1);
@@ -156,7 +156,7 @@ class OrdersTest {
             assertRows(jdbc, "invoices", "order-1", "order-2");
 
             produce("shop.orders", "without id");
-            Patiently.await("a repeat", PATIENCE, () -> failures.getOrDefault("without id", 0) > 1);
+            Patiently.await("a repeat", MAX_WAIT, () -> failures.getOrDefault("without id", 0) > 1);
         }
     }
 
@@ -220,7 +220,7 @@ class OrdersTest {
                         .destination("out", KafkaMessages.destination(encoding, settings(), "encoded"))
                         .open()) {
             kit.outbox().inTransaction(connection -> kit.outbox().send("out", "k", Codec.text(), "abc"));
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
         } finally {
             log.detachAppender(warnings);
         }
@@ -253,7 +253,7 @@ class OrdersTest {
         try (var consumer = new KafkaConsumer<>(settings(), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             consumer.seekToBeginning(consumer.assignment());
-            Patiently.await("the records of " + topic, PATIENCE, () -> {
+            Patiently.await("the records of " + topic, MAX_WAIT, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(records::add);
                 return records.size() >= count;
             });
@@ -265,7 +265,7 @@ class OrdersTest {
         String query = "SELECT * FROM " + table;
         Patiently.await(
                 "the last row of " + table,
-                PATIENCE,
+                MAX_WAIT,
                 () -> jdbc.queryForList(query, String.class).contains(rows[rows.length - 1]));
         assertThat(jdbc.queryForList(query, String.class)).containsExactly(rows);
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Sends 16 orders at a time. Half of the customers repeat an order without an answer, and the others give it up. */
 final class Customers implements AutoCloseable {
     private static final int AT_A_TIME = 16;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
     /** An order that the shop has accepted. */
     record Purchase(long id, String sku, int quantity) {}
@@ -86,7 +86,7 @@ final class Customers implements AutoCloseable {
 
     void awaitMoreOrders(int count) {
         int goal = accepted.size() + count;
-        Patiently.await(count + " more accepted orders", PATIENCE, () -> accepted.size() >= goal);
+        Patiently.await(count + " more accepted orders", MAX_WAIT, () -> accepted.size() >= goal);
     }
 
     /** Lets the running orders end, and returns all accepted ones. */

@@ -27,7 +27,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** The two applications as real processes, with Spring Boot's defaults for the pool and for open-in-view. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ShopAndWarehouseTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final int ORDERS = 32;
 
     private final Service shop;
@@ -82,7 +82,7 @@ class ShopAndWarehouseTest {
             // These rows stay while a transaction is open. None opens again, because the customers are gone.
             Patiently.await(
                     "the end of all transactions, sagas and messages",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> orders.queryForList("SELECT id FROM purchase WHERE NOT confirmed OR mails = 0")
                                     .isEmpty()
                             && stock.queryForList("SELECT sku FROM stock WHERE reserved <> 0")

@@ -24,7 +24,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 public final class Browser implements AutoCloseable {
     private static final File PROGRAM = new File("/usr/bin/chromium");
     private static final File DRIVER = new File("/usr/bin/chromedriver");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     /** Looks every 50 ms for a second. Asking from outside so often would need much more processor time. */
     private static final String SHOWS = """
@@ -65,7 +65,7 @@ public final class Browser implements AutoCloseable {
                 "--no-proxy-server",
                 "--host-resolver-rules=MAP *.test 127.0.0.1", // browsers trust such a name less than localhost
                 "--user-data-dir=" + profile);
-        options.setExperimentalOption("browserStartupTimeout", PATIENCE.toMillis());
+        options.setExperimentalOption("browserStartupTimeout", MAX_WAIT.toMillis());
         if ("root".equals(System.getProperty("user.name"))) {
             options.addArguments("--no-sandbox"); // Chromium's sandbox does not work for root
         }
@@ -74,7 +74,7 @@ public final class Browser implements AutoCloseable {
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(DRIVER)
                         .usingAnyFreePort()
-                        .withTimeout(PATIENCE)
+                        .withTimeout(MAX_WAIT)
                         .build(),
                 options));
     }
@@ -128,7 +128,7 @@ public final class Browser implements AutoCloseable {
 
     /** Clicks until the words appear, as a user does who is asked to try again. A disabled button ignores clicks. */
     public void clickUntil(String button, String selector, String words) {
-        Patiently.await("'" + words + "' in " + selector, PATIENCE, () -> {
+        Patiently.await("'" + words + "' in " + selector, MAX_WAIT, () -> {
             click(button);
             return shows(selector, words);
         });
@@ -136,7 +136,7 @@ public final class Browser implements AutoCloseable {
 
     /** Waits until an element for the selector is visible and contains the words. */
     public void await(String selector, String words) {
-        Patiently.await("'" + words + "' in " + selector, PATIENCE, () -> shows(selector, words));
+        Patiently.await("'" + words + "' in " + selector, MAX_WAIT, () -> shows(selector, words));
     }
 
     private boolean shows(String selector, String words) {

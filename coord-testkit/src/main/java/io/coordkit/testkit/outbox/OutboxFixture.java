@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
  * test has destinations and receivers of its own.
  */
 public abstract class OutboxFixture {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /** How long a test gives something that must not happen. */
     static final Duration MOMENT = Duration.ofMillis(300);
@@ -68,7 +68,7 @@ public abstract class OutboxFixture {
 
     /** Returns how long a test waits for an event. Tests of broken implementations shorten it. */
     protected Duration patience() {
-        return PATIENCE;
+        return MAX_WAIT;
     }
 
     @AfterEach

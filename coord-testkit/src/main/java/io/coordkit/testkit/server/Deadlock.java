@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Deadlock implements AutoCloseable {
     private static final int WEIGHT = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     /** MySQL and MariaDB show old data if the last query was less than 100 ms ago. */
     private static final Duration BETWEEN_QUERIES = Duration.ofMillis(150);
 
@@ -77,7 +77,7 @@ public final class Deadlock implements AutoCloseable {
                     }
                 },
                 task -> new Thread(task, "coordkit-deadlock").start());
-        Await.until(() -> isWaiting(victim), PATIENCE, "the other transaction to wait for a row");
+        Await.until(() -> isWaiting(victim), MAX_WAIT, "the other transaction to wait for a row");
         try (Statement batch = victim.createStatement()) {
             if (dialect != DatabaseKind.POSTGRESQL) {
                 batch.addBatch("INSERT INTO deadlock_row VALUES (1, 0)"); // fails, because row 1 exists

@@ -21,7 +21,7 @@ public final class SharedHalt {
     /** The exit status of a process in which a case has ended without reaching the point at which it should crash. */
     public static final int MISSED = 67;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private SharedHalt() {}
 
@@ -79,7 +79,7 @@ public final class SharedHalt {
             stopped.await();
         }
         // A case may have ended a moment before one of its threads reaches the point.
-        Thread.sleep(PATIENCE.toMillis());
+        Thread.sleep(MAX_WAIT.toMillis());
         Runtime.getRuntime().halt(MISSED);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class TcpProxyTest {
     private static final int QUIET_MILLIS = 300;
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int MAX_WAIT_MILLIS = 20_000;
 
     private final AtomicInteger heard = new AtomicInteger();
     private ServerSocket echo;
@@ -75,7 +75,7 @@ class TcpProxyTest {
 
     private int ask(int request) throws IOException {
         send(request);
-        return answer(PATIENCE_MILLIS);
+        return answer(MAX_WAIT_MILLIS);
     }
 
     @Test
@@ -85,7 +85,7 @@ class TcpProxyTest {
         assertThatThrownBy(() -> answer(QUIET_MILLIS)).isInstanceOf(SocketTimeoutException.class);
         assertThat(heard).hasValue(1);
         proxy.mend();
-        assertThat(answer(PATIENCE_MILLIS)).isEqualTo(2);
+        assertThat(answer(MAX_WAIT_MILLIS)).isEqualTo(2);
     }
 
     @Test
@@ -96,7 +96,7 @@ class TcpProxyTest {
         await("the request is heard", () -> heard.get() >= 2);
         await("its reply is lost", proxy::hasLostReplies);
         proxy.mend();
-        assertThat(answer(PATIENCE_MILLIS)).as("the connection's end").isEqualTo(-1);
+        assertThat(answer(MAX_WAIT_MILLIS)).as("the connection's end").isEqualTo(-1);
         client.close();
         client = connect();
         assertThat(ask(3)).isEqualTo(3);
@@ -110,10 +110,10 @@ class TcpProxyTest {
         send(2);
         send(3);
         await("the request is heard", () -> heard.get() >= 3);
-        assertThat(answer(PATIENCE_MILLIS)).isEqualTo(2);
+        assertThat(answer(MAX_WAIT_MILLIS)).isEqualTo(2);
         assertThat(Duration.ofNanos(System.nanoTime() - sentAt)).isGreaterThanOrEqualTo(delay);
         proxy.delayReplies(Duration.ZERO);
-        assertThat(answer(PATIENCE_MILLIS)).isEqualTo(3);
+        assertThat(answer(MAX_WAIT_MILLIS)).isEqualTo(3);
         assertThat(ask(4)).isEqualTo(4);
     }
 
@@ -124,15 +124,15 @@ class TcpProxyTest {
         await("the request is heard", () -> heard.get() >= 2);
         proxy.cutRequests();
         send(3);
-        assertThat(answer(PATIENCE_MILLIS)).isEqualTo(2);
+        assertThat(answer(MAX_WAIT_MILLIS)).isEqualTo(2);
         assertThatThrownBy(() -> answer(QUIET_MILLIS)).isInstanceOf(SocketTimeoutException.class);
         assertThat(heard).hasValue(2);
         proxy.mend();
-        assertThat(answer(PATIENCE_MILLIS)).isEqualTo(3);
+        assertThat(answer(MAX_WAIT_MILLIS)).isEqualTo(3);
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofMillis(PATIENCE_MILLIS).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMillis(MAX_WAIT_MILLIS).toNanos();
         while (!condition.getAsBoolean()) {
             TooLate.check(deadline, what);
             Thread.onSpinWait();

@@ -41,7 +41,7 @@ final class MemoryParticipant implements BranchEndpoint {
 
     private static final int CROWD = 3;
     private static final Duration TTL = Duration.ofMillis(300);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private final GuardFault fault;
     private final ParticipantFixture business;
@@ -171,7 +171,7 @@ final class MemoryParticipant implements BranchEndpoint {
             throw new IllegalStateException("deadlock found, try restarting transaction");
         }
         try {
-            crowd.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            crowd.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -48,7 +48,7 @@ class KafkaClusterTest extends UnderKafkaLoad {
     void awaitBrokers() {
         Patiently.await(
                 "three brokers",
-                PATIENCE,
+                MAX_WAIT,
                 () -> admin.describeCluster()
                                 .nodes()
                                 .toCompletionStage()
@@ -78,14 +78,14 @@ class KafkaClusterTest extends UnderKafkaLoad {
         awaitProgress();
         Patiently.await(
                 "all replicas",
-                PATIENCE,
+                MAX_WAIT,
                 () -> partitions().stream().allMatch(each -> each.isr().size() == 3));
         int number = partitions().get(0).leader().id();
         assertThat(number).isIn(2, 3);
         KafkaBroker leader = number == 2 ? second : third;
         leader.process().kill9();
         Patiently.await(
-                "another leader", PATIENCE, () -> partitions().get(0).leader().id() != number);
+                "another leader", MAX_WAIT, () -> partitions().get(0).leader().id() != number);
         awaitProgress();
         leader.restart();
     }
@@ -127,14 +127,14 @@ class KafkaClusterTest extends UnderKafkaLoad {
                     String id = send(kit, key, "healthy");
                     Patiently.await(
                             "a healthy key",
-                            PATIENCE,
+                            MAX_WAIT,
                             () -> kit.outbox().admin().show(id).isEmpty());
                 }
                 Duration took = Duration.ofNanos(System.nanoTime() - began);
                 System.out.println("20 healthy messages, one after the other, took " + took);
                 Patiently.await(
                         "an attempt for each key",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> number("SELECT COUNT(*) FROM coordkit_outbox WHERE failures = 0") == 0);
                 assertThat(observed.records)
                         .as("records that have waited in the producer")

@@ -29,7 +29,7 @@ class KafkaFaultsTest extends UnderKafkaLoad {
             checkDeliveries(TOPIC, TestSize.of(1, 5), this::causeFaults);
 
             senders.get(0).tell("return from main");
-            assertThat(senders.get(0).waitFor(PATIENCE))
+            assertThat(senders.get(0).waitFor(MAX_WAIT))
                     .as("an exit without close")
                     .hasValue(0);
         } finally {

@@ -114,7 +114,7 @@ class KafkaMessagesTest extends OnBroker {
             String last = send(kit, "k", "delete");
             Patiently.await(
                     "the tombstone",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> kit.outbox().admin().show(last).isEmpty());
         }
         awaitNoProducer();
@@ -207,7 +207,7 @@ class KafkaMessagesTest extends OnBroker {
             }
             Patiently.await(
                     "a cause for each message",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> number("SELECT COUNT(*) FROM coordkit_outbox WHERE failures = 0") == 0);
             createTopic("late.v1", Map.of());
             awaitEmptyOutbox();
@@ -261,12 +261,12 @@ class KafkaMessagesTest extends OnBroker {
             String other = send(kit, "b", "other");
             assertShown(kit, large, "The record is too large for 'small'");
             Patiently.await(
-                    "the other key", PATIENCE, () -> messages.show(other).isEmpty());
+                    "the other key", MAX_WAIT, () -> messages.show(other).isEmpty());
             assertThat(records("small")).map(ConsumerRecord::value).containsExactly("other");
 
             Patiently.await(
                     "the skip",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> messages.skip(
                             large, messages.show(large).orElseThrow().failures(), "test", "too large"));
             awaitEmptyOutbox();
@@ -296,7 +296,7 @@ class KafkaMessagesTest extends OnBroker {
                         Stream.of(arguments), Stream.of("--set=coordkit.outbox.database=" + pool.getJdbcUrl()))
                 .toArray(String[]::new);
         try (ChildJvm command = ChildJvm.startOn(classPath, Coordctl.class, output, all)) {
-            assertThat(command.waitFor(PATIENCE)).as(Files.readString(output)).hasValue(0);
+            assertThat(command.waitFor(MAX_WAIT)).as(Files.readString(output)).hasValue(0);
         }
         return Files.readString(output);
     }

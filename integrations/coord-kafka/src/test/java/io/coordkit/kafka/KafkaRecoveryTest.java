@@ -45,7 +45,7 @@ class KafkaRecoveryTest extends OnBroker {
             awaitEmptyOutbox();
 
             setPassword("second");
-            Patiently.await("a refused login", PATIENCE, () -> {
+            Patiently.await("a refused login", MAX_WAIT, () -> {
                 if (number("SELECT COUNT(*) FROM coordkit_outbox") == 0) {
                     assertThatCode(() -> send(kit, "k", "b")).doesNotThrowAnyException();
                 }

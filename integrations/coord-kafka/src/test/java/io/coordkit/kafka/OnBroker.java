@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A broker for the test class, and a PostgreSQL database for each test. */
 abstract class OnBroker {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration MAX_WAIT = Duration.ofMinutes(3);
     static final String DESTINATION = "coordkit.outbox.destinations.";
 
     @TempDir
@@ -99,7 +99,7 @@ abstract class OnBroker {
             long count = consumer.endOffsets(partitions).values().stream()
                     .mapToLong(Long::longValue)
                     .sum();
-            Patiently.await("the records of " + topic, PATIENCE, () -> {
+            Patiently.await("the records of " + topic, MAX_WAIT, () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(records::add);
                 return records.size() >= count;
             });
@@ -126,7 +126,7 @@ abstract class OnBroker {
         OutboxAdmin messages = kit.outbox().admin();
         Patiently.await(
                 "the error " + cause,
-                PATIENCE,
+                MAX_WAIT,
                 () -> messages.show(id).orElseThrow().lastError().contains(cause));
         return messages.show(id).orElseThrow().lastError();
     }
@@ -153,7 +153,7 @@ abstract class OnBroker {
     static void awaitNoProducer() {
         Patiently.await(
                 "the end of all producers",
-                PATIENCE,
+                MAX_WAIT,
                 () -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().startsWith("kafka-producer")));
     }
@@ -164,6 +164,6 @@ abstract class OnBroker {
     }
 
     final void awaitEmptyOutbox() {
-        Patiently.await("an empty outbox", PATIENCE, () -> number("SELECT COUNT(*) FROM coordkit_outbox") == 0);
+        Patiently.await("an empty outbox", MAX_WAIT, () -> number("SELECT COUNT(*) FROM coordkit_outbox") == 0);
     }
 }

@@ -71,14 +71,14 @@ abstract class UnderKafkaLoad extends OnBroker {
     final void awaitMessages(String condition) {
         Patiently.await(
                 condition,
-                PATIENCE,
+                MAX_WAIT,
                 () -> number("SELECT COUNT(*) FROM coordkit_outbox WHERE " + condition) >= KEYS / 2);
     }
 
     final void awaitProgress() {
         long began = System.nanoTime();
         long goal = number("SELECT " + WRITTEN) + TestSize.of(100, 2_000);
-        Patiently.await("deliveries", PATIENCE, () -> number("SELECT " + WRITTEN + " - " + WAITING) >= goal);
+        Patiently.await("deliveries", MAX_WAIT, () -> number("SELECT " + WRITTEN + " - " + WAITING) >= goal);
         System.out.println(
                 goal + " messages are delivered, after a further " + Duration.ofNanos(System.nanoTime() - began));
     }

@@ -31,7 +31,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** A bean of the type {@link ParticipantSteps} is a participant with outside calls. */
 class OutsideBeanTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final DataSource source = BeanStartTest.database();
     private final Payments payments = new Payments();
@@ -81,11 +81,11 @@ class OutsideBeanTest {
             var card = context.getBean(Participants.class).type("card", Charge.class, String.class);
             Outcome<String> paid = context.getBean(Tcc.class)
                     .begin("trip")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.call(card, new Charge(990)));
 
             assertThat(paid.orElseThrow()).isEqualTo("hold-990");
-            assertThat(payments.ended).succeedsWithin(PATIENCE).isEqualTo("capture hold-990");
+            assertThat(payments.ended).succeedsWithin(MAX_WAIT).isEqualTo("capture hold-990");
             assertThat(new JdbcTemplate(source)
                             .queryForList("SELECT participant FROM coordkit_tcc_outside", String.class))
                     .containsExactly("card");
@@ -104,8 +104,8 @@ class OutsideBeanTest {
                     Calls calls = new Calls(context.getBean(Participants.class).endpoint("card"), "home");
                     BranchCall call = calls.of(Operation.TRY, Codec.text().write("{\"cents\":5}"));
 
-                    assertThat(calls.participant().call(call)).succeedsWithin(PATIENCE);
-                    assertThat(payments.ended).succeedsWithin(PATIENCE).isEqualTo("release hold-5");
+                    assertThat(calls.participant().call(call)).succeedsWithin(MAX_WAIT);
+                    assertThat(payments.ended).succeedsWithin(MAX_WAIT).isEqualTo("release hold-5");
                 });
     }
 

@@ -37,7 +37,7 @@ class ForeignTransactionsTest {
     /** Returns the failure, or null if the order has committed. */
     private static @Nullable Throwable order(Tcc tcc, String gid, Inbox.Action writes) {
         return catchThrowable(() -> tcc.begin(gid)
-                .timeout(Shop.PATIENCE)
+                .timeout(Shop.MAX_WAIT)
                 .run(tx -> "order", (connection, order) -> writes.run(connection))
                 .orElseThrow());
     }
@@ -161,7 +161,7 @@ class ForeignTransactionsTest {
             context.refresh();
             JdbcTemplate jdbc = new JdbcTemplate(pool);
             TransactionTemplate caller = new TransactionTemplate(context.getBean(JtaTransactionManager.class));
-            caller.setTimeout((int) Shop.PATIENCE.toSeconds());
+            caller.setTimeout((int) Shop.MAX_WAIT.toSeconds());
             String insert = "INSERT INTO account VALUES (?, 1)";
 
             for (String end : List.of("commit", "rollback")) {

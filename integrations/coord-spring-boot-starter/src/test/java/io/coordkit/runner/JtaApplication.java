@@ -64,7 +64,7 @@ final class JtaApplication implements AutoCloseable {
         var settings = new AgroalDataSourceConfigurationSupplier();
         var connections = settings.connectionPoolConfiguration()
                 .maxSize(20)
-                .acquisitionTimeout(Shop.PATIENCE)
+                .acquisitionTimeout(Shop.MAX_WAIT)
                 .transactionIntegration(new NarayanaTransactionIntegration(MANAGER, REGISTRY))
                 .connectionFactoryConfiguration()
                 .jdbcUrl(url);

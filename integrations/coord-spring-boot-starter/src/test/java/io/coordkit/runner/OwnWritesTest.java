@@ -87,7 +87,7 @@ class OwnWritesTest {
     private static void sell(Shop shop) throws InterruptedException {
         run(
                         shop.kit.tcc(),
-                        Shop.PATIENCE,
+                        Shop.MAX_WAIT,
                         connection -> connection.createStatement().execute("INSERT INTO sale VALUES (DEFAULT)"))
                 .orElseThrow();
     }
@@ -118,12 +118,12 @@ class OwnWritesTest {
                 setting)))) {
             kit.tcc()
                     .begin("one")
-                    .timeout(Shop.PATIENCE)
+                    .timeout(Shop.MAX_WAIT)
                     .run(tx -> "order", writes)
                     .orElseThrow();
             kit.twoPhase()
                     .begin("two")
-                    .timeout(Shop.PATIENCE)
+                    .timeout(Shop.MAX_WAIT)
                     .run(tx -> "order", writes)
                     .orElseThrow();
         }
@@ -142,7 +142,7 @@ class OwnWritesTest {
                 shop(Stack.JDBC, Server.POSTGRESQL, counting, Map.of("coordkit.tcc.own-writes-as-caller", asCaller))) {
             CompletableFuture<Thread> writer = new CompletableFuture<>();
             calls.clear();
-            run(shop.kit.tcc(), Shop.PATIENCE, connection -> writer.complete(Thread.currentThread()))
+            run(shop.kit.tcc(), Shop.MAX_WAIT, connection -> writer.complete(Thread.currentThread()))
                     .orElseThrow();
 
             assertThat(calls.get(writer.join()))
@@ -225,7 +225,7 @@ class OwnWritesTest {
                 .toList();
         Patiently.await(
                 "an exhausted pool",
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> shop.pool.getHikariPoolMXBean().getActiveConnections() == size);
         isExhausted.complete(true);
         requests.forEach(CompletableFuture::join);
@@ -251,7 +251,7 @@ class OwnWritesTest {
                     held.add(pool.getConnection());
                 }
                 ThrowingCallable sale =
-                        () -> run(tcc, Shop.PATIENCE, connection -> jdbc.update("INSERT INTO sale VALUES (DEFAULT)"))
+                        () -> run(tcc, Shop.MAX_WAIT, connection -> jdbc.update("INSERT INTO sale VALUES (DEFAULT)"))
                                 .orElseThrow();
                 ThrowingCallable inTransaction = () -> new TransactionTemplate(new JdbcTransactionManager(source))
                         .executeWithoutResult(
@@ -292,7 +292,7 @@ class OwnWritesTest {
                         tenants.add(Statements.on(connection).one(row -> row.getString(1), "SHOW app.tenant"));
 
                 Throwable failure = Tenancy.as(
-                        "north", () -> run(tcc, Shop.PATIENCE, writes).orElseThrow());
+                        "north", () -> run(tcc, Shop.MAX_WAIT, writes).orElseThrow());
 
                 assertThat(tenants).isEqualTo(autoCommit ? List.of("north") : List.of());
                 if (autoCommit) {

@@ -20,7 +20,7 @@ enum Place {
         @Override
         void call(Shop shop, String id) {
             TxnOrigin origin =
-                    new TxnOrigin("home", "coordinator/1", 1, Instant.now().plus(Shop.PATIENCE));
+                    new TxnOrigin("home", "coordinator/1", 1, Instant.now().plus(Shop.MAX_WAIT));
             requireDone(ServedCalls.serve(() -> shop.stock.call(new BranchCall(
                             id, "1", "stock", Operation.TRY, 1, origin, Payload.of(id.getBytes(UTF_8)), "")))
                     .toCompletableFuture()
@@ -33,7 +33,7 @@ enum Place {
             shop.kit
                     .tcc()
                     .begin(id)
-                    .timeout(Shop.PATIENCE)
+                    .timeout(Shop.MAX_WAIT)
                     .run(
                             tx -> tx.enlist("willing", new byte[0]),
                             (connection, branch) -> shop.runScript(id, connection))
@@ -46,7 +46,7 @@ enum Place {
             if (!shop.kit
                     .sagas()
                     .start(shop.saga, id, id)
-                    .await(Shop.PATIENCE)
+                    .await(Shop.MAX_WAIT)
                     .state()
                     .equals(SagaState.COMPLETED)) {
                 throw new IllegalStateException(

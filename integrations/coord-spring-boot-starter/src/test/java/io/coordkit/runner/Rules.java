@@ -98,7 +98,7 @@ final class Rules {
             cell.assertCommits(
                     1, connection -> shop.kit.outbox().send(connection, "after-" + cell.id(), null, new byte[0]));
         }
-        assertThat(hasSeenCommit).succeedsWithin(Shop.PATIENCE).isEqualTo(true);
+        assertThat(hasSeenCommit).succeedsWithin(Shop.MAX_WAIT).isEqualTo(true);
     }
 
     private static void fail() {
@@ -136,7 +136,7 @@ final class Rules {
                 Statement statement = other.createStatement()) {
             statement.execute(shop.server.winDeadlock());
             CompletableFuture<?> winner = Cell.async(() -> statement.execute(Shop.update(mine)));
-            Patiently.await("the other transaction waits", Shop.PATIENCE, () -> shop.isAwaited(mine));
+            Patiently.await("the other transaction waits", Shop.MAX_WAIT, () -> shop.isAwaited(mine));
             Throwable caught = catchThrowable(() -> loser.accept(Shop.update(theirs)));
             winner.join();
             return SqlFailureKind.of(caught) == SqlFailureKind.CONFLICT;
@@ -249,7 +249,7 @@ final class Rules {
             arrived.countDown();
             Patiently.await(
                     "the close",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> !WorkGate.ofStartedWork().orElseThrow().isOpen());
             shop.kit.outbox().send(connection, "later", null, new byte[0]);
             shop.kit.sagas().find(cell.id()).ifPresent(SagaRun::status);
@@ -275,7 +275,7 @@ final class Rules {
             arrived.countDown();
             long began = System.nanoTime();
             while (catchThrowable(WorkGate::requireNotExpired) == null
-                    && System.nanoTime() - began < Shop.PATIENCE.toNanos()) {
+                    && System.nanoTime() - began < Shop.MAX_WAIT.toNanos()) {
                 Patiently.pause(began);
             }
         });

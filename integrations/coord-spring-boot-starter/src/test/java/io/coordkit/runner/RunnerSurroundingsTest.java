@@ -125,7 +125,7 @@ class RunnerSurroundingsTest {
             }
             Patiently.await(
                     "an exhausted pool",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> shop.pool.getHikariPoolMXBean().getActiveConnections() == shop.pool.getMaximumPoolSize());
             for (Place place : List.of(Place.TCC_STEP, Place.OWN_WRITES)) {
                 Cell cell = new Cell(shop, place);
@@ -138,7 +138,7 @@ class RunnerSurroundingsTest {
                     connection ->
                             hasBegun.complete(catchThrowable(() -> shop.change(connection, entity.id())) == null));
             withEntity = Cell.async(() -> entity.place().call(shop, entity.id()));
-            assertThat(hasBegun).succeedsWithin(Shop.PATIENCE).isEqualTo(stack == Stack.JPA);
+            assertThat(hasBegun).succeedsWithin(Shop.MAX_WAIT).isEqualTo(stack == Stack.JPA);
         } finally {
             mayReturn.complete(true);
         }
@@ -158,7 +158,7 @@ class RunnerSurroundingsTest {
             SagaRun run = shop.kit.sagas().register(saga).start(saga, id, id);
             Patiently.await(
                     "the flush",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> !shop.outside
                             .queryForList(shop.server.running(), "update account%")
                             .isEmpty());
@@ -397,7 +397,7 @@ class RunnerSurroundingsTest {
                                         .succeedsWithin(Duration.ofSeconds(20)))));
                         Patiently.await(
                                 "the duplicate waits",
-                                Shop.PATIENCE,
+                                Shop.MAX_WAIT,
                                 () -> !shop.outside
                                         .queryForList(
                                                 shop.server.running() + " AND time_ms > 500",
@@ -423,7 +423,7 @@ class RunnerSurroundingsTest {
                 .call(connection -> assertThat(catchThrowable(() -> shop.kit
                                 .tcc()
                                 .begin("leaves")
-                                .timeout(Shop.PATIENCE)
+                                .timeout(Shop.MAX_WAIT)
                                 .run(tx -> tx.enlist("stock", Codec.text().write("leaves")))))
                         .isNull());
 
@@ -515,7 +515,7 @@ class RunnerSurroundingsTest {
                             shop.kit
                                     .tcc()
                                     .begin(local.id())
-                                    .timeout(Shop.PATIENCE)
+                                    .timeout(Shop.MAX_WAIT)
                                     .run(tx -> tx.enlist("stock", Codec.text().write(local.id())))
                                     .orElseThrow();
                             local.assertEffects(1);
@@ -541,7 +541,7 @@ class RunnerSurroundingsTest {
                 "stock",
                 Operation.TRY,
                 1,
-                new TxnOrigin("home", "coordinator/1", 1, Instant.now().plus(Shop.PATIENCE)),
+                new TxnOrigin("home", "coordinator/1", 1, Instant.now().plus(Shop.MAX_WAIT)),
                 Payload.of(new byte[0]),
                 "");
         var grpc = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
@@ -555,14 +555,14 @@ class RunnerSurroundingsTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 TxnHandler.participants(served, HttpAccess.open()))) {
             assertThat(List.of(
-                            GrpcParticipants.endpoint(channel, Access.open(), Shop.PATIENCE),
+                            GrpcParticipants.endpoint(channel, Access.open(), Shop.MAX_WAIT),
                             HttpEndpoints.participant(
                                     URI.create("http://127.0.0.1:" + http.port() + "/coordkit"),
                                     HttpAccess.open(),
                                     HttpClient.newHttpClient(),
-                                    Shop.PATIENCE)))
+                                    Shop.MAX_WAIT)))
                     .allSatisfy(endpoint -> assertThat(endpoint.call(call))
-                            .succeedsWithin(Shop.PATIENCE)
+                            .succeedsWithin(Shop.MAX_WAIT)
                             .isEqualTo(new BranchReply.Done()));
         } finally {
             channel.shutdownNow();

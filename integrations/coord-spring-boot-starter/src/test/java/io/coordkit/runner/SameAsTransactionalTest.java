@@ -179,7 +179,7 @@ class SameAsTransactionalTest {
             assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
             Patiently.await(
                     "only spare connections and listeners",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> shop.pool.getHikariPoolMXBean().getActiveConnections() < 8);
         }
     }

@@ -49,7 +49,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** An application with all six {@link Place}s, whose code runs the scripts of tests. It also has a second database. */
 final class Shop implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     final Stack stack;
     final Server server;

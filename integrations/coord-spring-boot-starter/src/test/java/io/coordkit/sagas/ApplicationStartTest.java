@@ -156,7 +156,7 @@ class ApplicationStartTest {
             context.registerBean(Listener.class, Listener::new);
             context.refresh();
 
-            assertThat(replies.get(0)).succeedsWithin(RunningApplication.PATIENCE);
+            assertThat(replies.get(0)).succeedsWithin(RunningApplication.MAX_WAIT);
             assertThat(heard).containsExactly("TRY true", "event");
         }
     }
@@ -171,8 +171,8 @@ class ApplicationStartTest {
                                 .participant("stock", stock)
                                 .open()) {
                     tcc.begin("seed")
-                            .timeout(RunningApplication.PATIENCE)
-                            .awaitPhase2(RunningApplication.PATIENCE)
+                            .timeout(RunningApplication.MAX_WAIT)
+                            .awaitPhase2(RunningApplication.MAX_WAIT)
                             .run(tx -> tx.enlist("stock", new byte[0]))
                             .orElseThrow();
                 }

@@ -156,10 +156,10 @@ class JpaApplicationTest extends TransactionsContract {
         String listed = outbox().inTransaction(connection -> outbox().send("orders", null, new byte[0]));
         String unlisted = outbox().inTransaction(connection -> outbox().send("unlisted", null, new byte[0]));
 
-        Patiently.await("the delivery", PATIENCE, () -> isSaved(listed));
+        Patiently.await("the delivery", MAX_WAIT, () -> isSaved(listed));
         Patiently.await(
                 "the refusal",
-                PATIENCE,
+                MAX_WAIT,
                 () -> outbox().admin().show(unlisted).orElseThrow().failures() > 0);
     }
 
@@ -176,11 +176,11 @@ class JpaApplicationTest extends TransactionsContract {
             MDC.clear();
         }
 
-        Patiently.await("all calls", PATIENCE, () -> traces.size() == cues.size());
+        Patiently.await("all calls", MAX_WAIT, () -> traces.size() == cues.size());
         assertThat(traces.values()).containsOnly("00-" + TRACE + "-b7ad6b7169203331-01");
         for (String timer : List.of("coordkit.outbox.deliver", "coordkit.saga.step", "coordkit.saga.finish")) {
             Patiently.await(
-                    timer, PATIENCE, () -> bean(MeterRegistry.class).find(timer).timer() != null);
+                    timer, MAX_WAIT, () -> bean(MeterRegistry.class).find(timer).timer() != null);
         }
     }
 

@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** One application with {@link Scripts}, which the tests of a class share. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class RunningApplication {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /** Without a poll, a message arrives only if the commit wakes its sender. */
     static final String[] PROPERTIES = {
@@ -130,14 +130,14 @@ abstract class RunningApplication {
 
     SagaStatus await(String id) {
         try {
-            return sagas().find(id).orElseThrow().await(PATIENCE);
+            return sagas().find(id).orElseThrow().await(MAX_WAIT);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
     void awaitDelivery(String text) {
-        Patiently.await("message " + text, PATIENCE, () -> scripts().hasBegun(text));
+        Patiently.await("message " + text, MAX_WAIT, () -> scripts().hasBegun(text));
     }
 
     void assertRuns(String id) {

@@ -1,6 +1,6 @@
 package io.coordkit.sagas;
 
-import static io.coordkit.sagas.RunningApplication.PATIENCE;
+import static io.coordkit.sagas.RunningApplication.MAX_WAIT;
 import static io.coordkit.sagas.RunningApplication.PROPERTIES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -79,7 +79,7 @@ class StartAndEndTest {
             Scripts scripts = context.getBean(Scripts.class);
             scripts.on("slow", () -> happened.add("delivered " + mayEnd.join()));
             send(context.getBean(Outbox.class), "slow");
-            Patiently.await("the delivery", PATIENCE, () -> scripts.hasBegun("slow"));
+            Patiently.await("the delivery", MAX_WAIT, () -> scripts.hasBegun("slow"));
         }
 
         assertThat(happened).containsExactly("delivered true", "client stops");
@@ -137,8 +137,8 @@ class StartAndEndTest {
 
     private void awaitBoth(String id) {
         Patiently.await(
-                "message " + id, PATIENCE, () -> context.getBean(Scripts.class).hasBegun(id));
-        assertThat(state(context.getBean(Sagas.class).find(id).orElseThrow(), PATIENCE))
+                "message " + id, MAX_WAIT, () -> context.getBean(Scripts.class).hasBegun(id));
+        assertThat(state(context.getBean(Sagas.class).find(id).orElseThrow(), MAX_WAIT))
                 .isEqualTo(SagaState.COMPLETED);
     }
 

@@ -84,7 +84,7 @@ abstract class TransactionsContract extends RunningApplication {
             assertThat(run.cancelInTransaction("committed")).isTrue();
         });
 
-        assertThat(run.await(PATIENCE).reason()).isEqualTo("committed");
+        assertThat(run.await(MAX_WAIT).reason()).isEqualTo("committed");
         assertThat(isSaved("cancelled")).isTrue();
     }
 
@@ -115,7 +115,7 @@ abstract class TransactionsContract extends RunningApplication {
 
         assertThat(run.cancel("returned")).isTrue();
 
-        assertThat(run.await(PATIENCE).state()).isEqualTo(SagaState.COMPENSATED);
+        assertThat(run.await(MAX_WAIT).state()).isEqualTo(SagaState.COMPENSATED);
         assertThat(List.of("paid", "refund 1", "refund 2"))
                 .filteredOn(this::isSaved)
                 .containsExactly("paid", "refund 2");

@@ -48,7 +48,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** An application whose pool is observed by datasource-micrometer. */
 @Tag("platform")
 class ObservedPoolTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String TRACE = "a".repeat(32);
     private static final String SPAN = "b".repeat(16);
     private static final ParticipantType<String, Void> WALLET = ParticipantType.of("wallet", Codec.text());
@@ -123,7 +123,7 @@ class ObservedPoolTest {
             return Saga.named("trip", 1, Codec.text())
                     .pivot(SagaStep.<String>outside(
                             "call",
-                            KeyGuarantee.repeatsAnswers(PATIENCE),
+                            KeyGuarantee.repeatsAnswers(MAX_WAIT),
                             (step, input) -> jdbc.execute("SELECT 'call'")))
                     .then(SagaStep.<String>local("pack", (step, input) -> {
                         jdbc.execute("SELECT 'pack'");
@@ -159,8 +159,8 @@ class ObservedPoolTest {
                 application
                         .getBean(Tcc.class)
                         .begin("stay")
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> tx.enlist(rooms, "one"), (connection, value) -> {})
                         .orElseThrow();
                 softly.assertThat(observations.getCurrentObservation())
@@ -171,12 +171,12 @@ class ObservedPoolTest {
                 application
                         .getBean(Outbox.class)
                         .inTransaction(connection -> sagas.startInTransaction(trip, "trip", "one"))
-                        .await(PATIENCE);
+                        .await(MAX_WAIT);
                 softly.assertThat(observations.getCurrentObservation())
                         .as("after a saga")
                         .isSameAs(request);
             });
-            application.getBean(Coordkit.class).awaitIdle(PATIENCE);
+            application.getBean(Coordkit.class).awaitIdle(MAX_WAIT);
             softly.assertThat(application.getBean(QueryParents.class).byQuery)
                     .hasSize(6)
                     .allSatisfy((query, parent) -> assertThat(parent).as(query).contains(TRACE));

@@ -34,7 +34,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** What holds whether a service opens by {@code Coordkit.on}, by {@code Coordkit.open}, or with the starter. */
 abstract class WaysInContract {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
     static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
 
     final DataSource database = new DriverManagerDataSource(newDatabase());
@@ -96,16 +96,16 @@ abstract class WaysInContract {
                         "tell", (step, gid) -> kit.outbox().send(step.connection(), "post", null, Codec.text(), gid)));
         kit.sagas().register(shipment);
 
-        try (Hold hold = kit.locks().mutex("order").acquire(PATIENCE)) {
+        try (Hold hold = kit.locks().mutex("order").acquire(MAX_WAIT)) {
             String gid = hold.name() + "-" + kit.ids("order").next();
             kit.tcc()
                     .begin(gid)
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.enlist(STOCK, "atlas"))
                     .orElseThrow();
             kit.sagas().start(shipment, gid, gid);
         }
-        kit.awaitIdle(PATIENCE);
+        kit.awaitIdle(MAX_WAIT);
 
         assertThat(mailed).isCompletedWithValue("order-1");
         assertThat(homesOfCalls).containsOnly("shop");
@@ -135,7 +135,7 @@ abstract class WaysInContract {
         open("name=shop two-phase.log=app:database two-phase.participants.stock=app:stock")
                 .twoPhase()
                 .begin("order-1")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> tx.enlist(STOCK, "atlas"))
                 .orElseThrow();
 

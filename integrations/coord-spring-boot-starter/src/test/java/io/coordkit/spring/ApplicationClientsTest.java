@@ -44,7 +44,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Clients of the application that values such as {@code app:etcd} name. */
 class ApplicationClientsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
     private final ApplicationContextRunner runner =
@@ -78,7 +78,7 @@ class ApplicationClientsTest {
                 .run(context -> {
                     LockClient locks = context.getBean(LockClient.class);
                     assertThat(locks.guarantees().backend()).isEqualTo(word);
-                    try (Hold hold = locks.mutex("client:" + word).acquire(PATIENCE)) {
+                    try (Hold hold = locks.mutex("client:" + word).acquire(MAX_WAIT)) {
                         assertThat(hold.isHeld()).isTrue();
                     }
                 });
@@ -94,7 +94,7 @@ class ApplicationClientsTest {
                 .run(context -> {
                     Outcome<Boolean> outcome = context.getBean(TwoPhase.class)
                             .begin("xa-1")
-                            .awaitPhase2(PATIENCE)
+                            .awaitPhase2(MAX_WAIT)
                             .run(tx -> {
                                 try (var statement = tx.connection("orders").createStatement()) {
                                     return statement.execute("INSERT INTO orders VALUES (1)");

@@ -34,7 +34,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** TCC transactions inside a method with {@code @Transactional}. */
 class CallerRollbackTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final ParticipantType<String, String> STOCK =
             ParticipantType.of("stock", Codec.text(), Codec.text());
 
@@ -115,7 +115,7 @@ class CallerRollbackTest {
     }
 
     private Outcome<String> run(String gid, Tcc.TccBody<String> body) throws InterruptedException {
-        return tcc.begin(gid).timeout(PATIENCE).run(body);
+        return tcc.begin(gid).timeout(MAX_WAIT).run(body);
     }
 
     private Outcome<String> reserve(String gid, String sku) throws InterruptedException {

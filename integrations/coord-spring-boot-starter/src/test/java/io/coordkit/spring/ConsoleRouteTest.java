@@ -45,7 +45,7 @@ import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler
 /** The console behind the application's own security, with the requests that its page sends. */
 @Tag("slow")
 class ConsoleRouteTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String ENABLED = "coordkit.console.enabled=true";
 
     private final HttpClient client = HttpClient.newBuilder()
@@ -157,7 +157,7 @@ class ConsoleRouteTest {
                 "management.server.address=127.0.0.1",
                 "management.server.port=0",
                 "management.server.base-path=/manage")) {
-            Hold hold = context.getBean(LockClient.class).mutex("job").acquire(PATIENCE);
+            Hold hold = context.getBean(LockClient.class).mutex("job").acquire(MAX_WAIT);
             String console = root(context, "management") + "/manage/actuator/coordkit-console/";
             String main = root(context, "server") + "/shop/mvc/actuator/coordkit-console/";
 
@@ -184,7 +184,7 @@ class ConsoleRouteTest {
                     .contains("Origin");
             assertThat(hold.isHeld()).isTrue();
             assertThat(send(release("ada", console, true)).body()).contains("DONE");
-            Patiently.await("the holder notices it", PATIENCE, () -> !hold.isHeld());
+            Patiently.await("the holder notices it", MAX_WAIT, () -> !hold.isHeld());
         }
     }
 

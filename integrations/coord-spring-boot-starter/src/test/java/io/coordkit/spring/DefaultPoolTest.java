@@ -39,7 +39,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** All parts share a pool of 10, behind a wrapper such as that of a SQL logger. */
 class DefaultPoolTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(25);
     private static final HikariDataSource POOL = new HikariDataSource();
     private static final Saga<String> SHIP = Saga.named("ship", 1, Codec.text())
             .pivot(SagaStep.<String>local("pack", (step, id) -> {
@@ -134,10 +134,10 @@ class DefaultPoolTest {
             }
         });
 
-        bean(Coordkit.class).awaitIdle(PATIENCE);
+        bean(Coordkit.class).awaitIdle(MAX_WAIT);
         Patiently.await(
                 "an audit row for each step and each delivery",
-                PATIENCE,
+                MAX_WAIT,
                 () -> database.queryForList("SELECT id FROM audit").size() == 60);
     }
 
@@ -145,7 +145,7 @@ class DefaultPoolTest {
     void partsShareTheirSpareConnections_soRequestsMayHoldAllOthers() throws Exception {
         Patiently.await(
                 "only three are kept",
-                PATIENCE,
+                MAX_WAIT,
                 () -> POOL.getHikariPoolMXBean().getActiveConnections() == 3);
         var stock = bean(Participants.class).type("stock", String.class);
         Callable<String> request = () -> {
@@ -153,7 +153,7 @@ class DefaultPoolTest {
                 held.createStatement().execute("SELECT pg_sleep(0.2)");
                 return bean(Tcc.class)
                         .begin(UUID.randomUUID().toString())
-                        .timeout(PATIENCE)
+                        .timeout(MAX_WAIT)
                         .run(tx -> tx.enlist(stock, "book"))
                         .orElseThrow();
             }

@@ -44,7 +44,7 @@ import org.springframework.context.ApplicationContext;
 /** The actuator endpoint, with the operations that JMX gets. */
 @Tag("slow")
 class EndpointTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -101,7 +101,7 @@ class EndpointTest {
                     .run(context -> {
                         context.getBean(Sagas.class)
                                 .start(order, "order-1", "Ayse")
-                                .await(PATIENCE);
+                                .await(MAX_WAIT);
                         Outbox outbox = context.getBean(Outbox.class);
                         outbox.inTransaction(connection -> {
                             for (int i = 0; i < 101; i++) {
@@ -112,7 +112,7 @@ class EndpointTest {
                         outbox.deliverTo("mail", message -> fail());
                         Patiently.await(
                                 "a delivery fails",
-                                PATIENCE,
+                                MAX_WAIT,
                                 () -> outbox.admin().backlogs().get(0).blocked() > 0);
 
                         Map<String, Map<String, Object>> shown = show(context);
@@ -152,9 +152,9 @@ class EndpointTest {
     void operator_releasesLocks_ifTheApplicationAllowsIt() {
         runner.withPropertyValues("management.endpoint.coordkit.access=UNRESTRICTED")
                 .run(context -> {
-                    Hold hold = context.getBean(LockClient.class).mutex("stuck").acquire(PATIENCE);
+                    Hold hold = context.getBean(LockClient.class).mutex("stuck").acquire(MAX_WAIT);
                     assertThat(act(context, "release-lock", "stuck")).hasToString("{done=true}");
-                    Patiently.await("the holder notices it", PATIENCE, () -> !hold.isHeld());
+                    Patiently.await("the holder notices it", MAX_WAIT, () -> !hold.isHeld());
                 });
     }
 
@@ -188,13 +188,13 @@ class EndpointTest {
                     tcc.begin("stuck").run(tx -> tx.enlist("stock", new byte[0]));
                     Patiently.await(
                             "the coordinator gives up",
-                            PATIENCE,
+                            MAX_WAIT,
                             () -> !tcc.admin().needingAttention(1).isEmpty());
                     repaired.set(true);
                     assertThat(act(context, "retry-transaction", "stuck")).hasToString("{done=true}");
                     Patiently.await(
                             "the participant confirms",
-                            PATIENCE,
+                            MAX_WAIT,
                             () -> tcc.unfinished(1).isEmpty());
                     assertThat(act(context, "retry-transaction", "stuck")).hasToString("{done=false}");
                 });

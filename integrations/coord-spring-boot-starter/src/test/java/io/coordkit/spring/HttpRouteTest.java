@@ -58,7 +58,7 @@ import org.springframework.web.bind.annotation.RestController;
 class HttpRouteTest {
     private static final String SECRET = "the-secret-of-this-test";
     private static final String OTHER_SECRET = "the-secret-after-its-change";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String USER = "Basic dXNlcjp0ZXN0"; // user:test
 
     private final HttpClient client =
@@ -155,8 +155,8 @@ class HttpRouteTest {
                 InquiryEndpoint log = HttpEndpoints.inquiries(url("/coordkit"), HttpAccess.secret(SECRET))) {
             running.getBean(Tcc.class)
                     .begin("order-1")
-                    .timeout(PATIENCE)
-                    .awaitPhase2(PATIENCE)
+                    .timeout(MAX_WAIT)
+                    .awaitPhase2(MAX_WAIT)
                     .run(tx -> tx.call(ParticipantType.of("echo", Codec.text(), Codec.text()), "book"))
                     .orElseThrow();
             BranchCall call =
@@ -165,10 +165,10 @@ class HttpRouteTest {
                     new Inquiry("order-1", call.branch(), new TxnOrigin("default", coordinator, 1, call.deadline()));
 
             assertThat(log.ask(from.apply(call.origin().coordinator())))
-                    .succeedsWithin(PATIENCE)
+                    .succeedsWithin(MAX_WAIT)
                     .isInstanceOf(InquiryReply.Confirm.class);
             assertThat(log.ask(from.apply("other/1#0000")))
-                    .failsWithin(PATIENCE)
+                    .failsWithin(MAX_WAIT)
                     .withThrowableThat()
                     .withMessageContaining("belongs to another transaction log");
         }
@@ -204,9 +204,9 @@ class HttpRouteTest {
                 SECRET,
                 "coordkit.tcc.participants.echo",
                 url(route).toString())))) {
-            assertThat(caller.tcc().begin("g1").timeout(PATIENCE).run(tx -> tx.call(echo, form)))
+            assertThat(caller.tcc().begin("g1").timeout(MAX_WAIT).run(tx -> tx.call(echo, form)))
                     .isEqualTo(new Outcome.Committed<>("g1", form));
-            Patiently.await("the confirm", PATIENCE, () -> confirmed.containsKey(form));
+            Patiently.await("the confirm", MAX_WAIT, () -> confirmed.containsKey(form));
         }
 
         BranchCall call = Objects.requireNonNull(confirmed.get(form));
@@ -214,7 +214,7 @@ class HttpRouteTest {
         try (InquiryEndpoint log = HttpEndpoints.inquiries(url(route), HttpAccess.secret(secret))) {
             Patiently.await(
                     "the answer",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> log.ask(inquiry)
                             .handle((reply, late) -> reply instanceof InquiryReply.Confirm)
                             .toCompletableFuture()

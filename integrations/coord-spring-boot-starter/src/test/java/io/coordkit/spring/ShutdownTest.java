@@ -37,7 +37,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** Locks, ids and transactions work as long as any code of the application runs. */
 class ShutdownTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(CoordkitAutoConfiguration.class))
@@ -71,7 +71,7 @@ class ShutdownTest {
 
         Workers() {
             setWaitForTasksToCompleteOnShutdown(true);
-            setAwaitTerminationMillis(PATIENCE.toMillis());
+            setAwaitTerminationMillis(MAX_WAIT.toMillis());
         }
 
         @Override
@@ -93,7 +93,7 @@ class ShutdownTest {
         };
         Future<Boolean> job =
                 workers.submit(() -> jobs.keepsItsLock(UUID.randomUUID().toString(), work, null));
-        Patiently.await("the job has its lock", PATIENCE, () -> began.getCount() == 0 || job.isDone());
+        Patiently.await("the job has its lock", MAX_WAIT, () -> began.getCount() == 0 || job.isDone());
         return job;
     }
 
@@ -125,11 +125,11 @@ class ShutdownTest {
                     Future<Boolean> job = startJob(
                             context,
                             () -> tcc.begin("last-" + ids.next())
-                                    .timeout(PATIENCE)
+                                    .timeout(MAX_WAIT)
                                     .run(tx -> tx.enlist("stock", new byte[0]))
                                     .orElseThrow());
                     context.close();
-                    assertThat(job).succeedsWithin(PATIENCE).isEqualTo(true);
+                    assertThat(job).succeedsWithin(MAX_WAIT).isEqualTo(true);
                 });
     }
 
@@ -160,11 +160,11 @@ class ShutdownTest {
                     Future<Boolean> job = startJob(
                             context,
                             () -> tcc.begin("last")
-                                    .timeout(PATIENCE.dividedBy(2))
+                                    .timeout(MAX_WAIT.dividedBy(2))
                                     .run(tx -> tx.enlist("stock", new byte[0]))
                                     .orElseThrow());
                     context.close();
-                    assertThat(job).succeedsWithin(PATIENCE).isEqualTo(true);
+                    assertThat(job).succeedsWithin(MAX_WAIT).isEqualTo(true);
                 });
     }
 
@@ -190,10 +190,10 @@ class ShutdownTest {
     void contextThatIsStoppedAndStarted_hasItsLocks() {
         runner.run(context -> {
             LockClient locks = context.getBean(LockClient.class);
-            try (Hold before = locks.mutex("stopped").acquire(PATIENCE)) {
+            try (Hold before = locks.mutex("stopped").acquire(MAX_WAIT)) {
                 context.stop();
                 context.start();
-                locks.mutex("started").acquire(PATIENCE).close();
+                locks.mutex("started").acquire(MAX_WAIT).close();
                 assertThat(before.isHeld()).isTrue();
             }
         });
@@ -213,10 +213,10 @@ class ShutdownTest {
                         () -> RedisLocks.on(LettuceRedis.of(factory.getRequiredNativeClient())),
                         bean -> bean.setDependsOn("redis"))
                 .run(context -> {
-                    context.getBean(LockClient.class).mutex(left).acquire(PATIENCE);
+                    context.getBean(LockClient.class).mutex(left).acquire(MAX_WAIT);
                     Future<Boolean> job = startJob(context, () -> true);
                     context.close();
-                    assertThat(job).succeedsWithin(PATIENCE).isEqualTo(true);
+                    assertThat(job).succeedsWithin(MAX_WAIT).isEqualTo(true);
                     try (RedisClient client =
                                     RedisClient.create(Servers.shared().redis().uri());
                             LockClient other = RedisLocks.on(LettuceRedis.of(client))) {

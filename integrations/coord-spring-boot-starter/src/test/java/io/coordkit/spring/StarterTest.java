@@ -53,7 +53,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The starter in an application that has clients for Redis and a database. */
 class StarterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /** What the log lines of another service have in their MDC, by the operation that it carries out. */
     private static final Map<Operation, String> IN_OTHER_SERVICE = new ConcurrentHashMap<>();
@@ -120,7 +120,7 @@ class StarterTest {
         Shop.CommitSeen seen = sales().sell("4711", null);
         assertThat(seen.token).isPositive();
         assertThat(seen.lockedAfterCommit.get()).isTrue();
-        try (Hold hold = locks().mutex("sku:4711").acquire(PATIENCE)) {
+        try (Hold hold = locks().mutex("sku:4711").acquire(MAX_WAIT)) {
             assertThat(hold.token()).isGreaterThan(seen.token);
             assertThat(sales().sellIfFree("4711")).as("busy").isEmpty();
             assertThat(sales().sellIfFree("4712")).as("free").contains("4712");
@@ -140,7 +140,7 @@ class StarterTest {
             return first;
         });
         assertThat(sold).extracting(seen -> seen.lockedAfterCommit.get()).isEqualTo(true);
-        locks().mutex("sku:4713").acquire(PATIENCE).close();
+        locks().mutex("sku:4713").acquire(MAX_WAIT).close();
     }
 
     @Test
@@ -155,7 +155,7 @@ class StarterTest {
     @Test
     void scheduledJob_runsWithItsLock() {
         assertThat(application.getBean(Shop.Jobs.class).lockedAtFirstRun())
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(MAX_WAIT)
                 .isEqualTo(true);
     }
 
@@ -178,7 +178,7 @@ class StarterTest {
             application
                     .getBean(Tcc.class)
                     .begin("traced")
-                    .awaitPhase2(PATIENCE)
+                    .awaitPhase2(MAX_WAIT)
                     .run(tx -> tx.enlist("inventory", new byte[0]));
         } finally {
             MDC.clear();
@@ -195,9 +195,9 @@ class StarterTest {
     @Test
     void healthAndMetrics_showTheLockStore() throws Exception {
         StoreHealth health = application.getBean(StoreHealth.class);
-        Patiently.await("the lock store answers", PATIENCE, () -> health.check().isUp());
+        Patiently.await("the lock store answers", MAX_WAIT, () -> health.check().isUp());
         assertThat(application.containsBean("coordkitHealthIndicator")).isTrue();
-        locks().mutex("metrics:1").acquire(PATIENCE).close();
+        locks().mutex("metrics:1").acquire(MAX_WAIT).close();
         assertThat(application
                         .getBean(MeterRegistry.class)
                         .get("coordkit.lock.acquire")
@@ -287,7 +287,7 @@ class StarterTest {
     void runOnce_rollsBackAfterAnAbort_alsoIfItsWorkDoesNotRun() {
         Tcc tcc = application.getBean(Tcc.class);
         tcc.resolve("once-aborted");
-        sales().inTransaction(() -> once(-20, "once-aborted", PATIENCE, () -> {
+        sales().inTransaction(() -> once(-20, "once-aborted", MAX_WAIT, () -> {
             throw new AssertionError("the work has run");
         }));
         assertThat(orders(-20)).isZero();
@@ -296,8 +296,8 @@ class StarterTest {
     @Test
     void runOnce_rollsBackAfterAnUnknownOutcome_unlessItFindsTheCommit() {
         Tcc tcc = application.getBean(Tcc.class);
-        sales().inTransaction(() -> once(-21, "once-found", PATIENCE, () -> {
-            tcc.begin("once-found").timeout(PATIENCE).run(tx -> tx.enlist("stock", new byte[1]));
+        sales().inTransaction(() -> once(-21, "once-found", MAX_WAIT, () -> {
+            tcc.begin("once-found").timeout(MAX_WAIT).run(tx -> tx.enlist("stock", new byte[1]));
             return unknown("once-found");
         }));
         assertThat(orders(-21)).isEqualTo(1);
@@ -334,7 +334,7 @@ class StarterTest {
     void closing_releasesTheLocks_beforeTheRedisClientIsClosed() throws Exception {
         try (LockClient other = Locks.open(Servers.shared().redis().uri())) {
             ConfigurableApplicationContext closed = start("closed");
-            Hold left = closed.getBean(LockClient.class).mutex("left").acquire(PATIENCE);
+            Hold left = closed.getBean(LockClient.class).mutex("left").acquire(MAX_WAIT);
             String job = closed.getBean(Shop.Jobs.class).runBriefly("job:" + System.nanoTime());
             closed.close();
             assertThat(left.isHeld()).isFalse();

@@ -24,7 +24,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** Locked methods with {@code spring.threads.virtual.enabled}. Java 17 has no such threads, so this also runs later. */
 @Tag("virtual-threads")
 class VirtualThreadsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final int CALLS = 200;
     private static final String THREAD = Runtime.version().feature() < 21 ? "Thread[" : "VirtualThread[";
 
@@ -67,13 +67,13 @@ class VirtualThreadsTest {
                 .run(context -> {
                     Work work = context.getBean(Work.class);
                     assertThat(work.scheduled())
-                            .succeedsWithin(PATIENCE)
+                            .succeedsWithin(MAX_WAIT)
                             .asString()
                             .startsWith(THREAD);
                     List<CompletableFuture<Long>> tokens = IntStream.range(0, CALLS)
                             .mapToObj(call -> work.sell(null))
                             .toList();
-                    assertThat(tokens).allSatisfy(token -> assertThat(token).succeedsWithin(PATIENCE));
+                    assertThat(tokens).allSatisfy(token -> assertThat(token).succeedsWithin(MAX_WAIT));
                     assertThat(tokens.stream().map(CompletableFuture::join)).doesNotHaveDuplicates();
                 });
     }

@@ -1,6 +1,6 @@
 package io.coordkit.tenants;
 
-import static io.coordkit.tenants.TenantDatabase.PATIENCE;
+import static io.coordkit.tenants.TenantDatabase.MAX_WAIT;
 import static io.coordkit.tenants.TenantDatabase.TENANTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -35,13 +35,13 @@ class HookBeanTest {
                 }
                 Patiently.await(
                         "the sagas have acted",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> database.bookings().size() == 12);
             }
             database.assertBookings("stay", "ask", "authorize", "pack", "pay", "call");
 
             try (var second = Hotel.start(database)) {
-                second.getBean(Coordkit.class).awaitIdle(PATIENCE);
+                second.getBean(Coordkit.class).awaitIdle(MAX_WAIT);
             }
             database.assertBookings(
                     "stay",
@@ -62,14 +62,14 @@ class HookBeanTest {
 
     private static void commitAndAbort(Tcc tcc, Guest guest) throws InterruptedException {
         tcc.begin("stay-" + guest.tenant())
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> {
                     tx.enlist(Hotel.ROOMS, guest);
                     return tx.enlist(Hotel.CARD, guest);
                 })
                 .orElseThrow();
         assertThatThrownBy(() -> tcc.begin("ask-" + guest.tenant())
-                        .timeout(PATIENCE)
+                        .timeout(MAX_WAIT)
                         .run(tx -> {
                             tx.call(Hotel.ROOMS, guest);
                             throw new IllegalStateException("too expensive");
@@ -90,7 +90,7 @@ class HookBeanTest {
             sagas.register(plain);
 
             database.withoutConnections(() -> sagas.start(plain, "note", new Guest("north")))
-                    .await(PATIENCE);
+                    .await(MAX_WAIT);
 
             assertThat(database.bookings()).containsExactly("north has note");
 
@@ -100,7 +100,7 @@ class HookBeanTest {
                                 assertThatNoException()
                                         .isThrownBy(() -> hotel.getBean(Tcc.class)
                                                 .begin("order")
-                                                .timeout(PATIENCE)
+                                                .timeout(MAX_WAIT)
                                                 .run(
                                                         tx -> "order",
                                                         (connection, id) -> jdbc.update(

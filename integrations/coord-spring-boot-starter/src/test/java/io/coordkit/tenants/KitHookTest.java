@@ -1,6 +1,6 @@
 package io.coordkit.tenants;
 
-import static io.coordkit.tenants.TenantDatabase.PATIENCE;
+import static io.coordkit.tenants.TenantDatabase.MAX_WAIT;
 import static io.coordkit.tenants.TenantDatabase.TENANTS;
 import static io.coordkit.tenants.TenantsExample.TENANT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -94,8 +94,8 @@ class KitHookTest {
     private static Outcome<String> stay(Coordkit kit, Guest guest) throws InterruptedException {
         return kit.tcc()
                 .begin("stay-" + guest.tenant())
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> tx.enlist(ROOMS, guest));
     }
 
@@ -130,7 +130,7 @@ class KitHookTest {
                     caller.sagas().start(TRIP, tenant, new Guest(tenant));
                     send(caller, tenant);
                 }
-                caller.awaitIdle(PATIENCE);
+                caller.awaitIdle(MAX_WAIT);
             }
         }
         database.assertBookings("try", "confirm", "pay", "refund", "mail");
@@ -164,7 +164,7 @@ class KitHookTest {
                 })
                 .open()) {
             send(kit, "north");
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
         }
         assertThat(threads).hasSizeLessThan(3);
         assertThat(seen).hasSize(6).containsOnly("before: public null", "inside: north north");
@@ -176,7 +176,7 @@ class KitHookTest {
                 .pivot(SagaStep.<Guest>local("note", (step, guest) -> book(step.connection(), guest, "note")));
         try (Coordkit kit = Coordkit.on(source).hook(tenants).saga(note).open()) {
             database.withoutConnections(() -> kit.sagas().start(note, "note", NORTH))
-                    .await(PATIENCE);
+                    .await(MAX_WAIT);
         }
         assertThat(database.bookings()).containsExactly("north has north note");
     }
@@ -196,7 +196,7 @@ class KitHookTest {
                     kit.sagas().register(stalling);
                     kit.sagas().start(stalling, "saga" + i, NORTH);
                 }
-                Patiently.await("the budget is used up", PATIENCE, () -> seen.size() >= 7);
+                Patiently.await("the budget is used up", MAX_WAIT, () -> seen.size() >= 7);
                 Thread.sleep(FairShares.STALL.multipliedBy(2).toMillis());
                 assertThat(seen).hasSize(7);
             } finally {
@@ -222,7 +222,7 @@ class KitHookTest {
                 assertThatThrownBy(stay(kit, NORTH)::orElseThrow)
                         .isInstanceOf(TxnAbortedException.class)
                         .hasMessageContaining("another database");
-                kit.awaitIdle(PATIENCE);
+                kit.awaitIdle(MAX_WAIT);
             }
             assertThat(other.bookings()).isEmpty();
             assertThat(database.bookings()).isEmpty();
@@ -247,9 +247,9 @@ class KitHookTest {
             SagaRun trip = kit.sagas().start(TRIP, "trip", NORTH);
             assertThat(kit.tcc().begin("stay").timeout(Duration.ofSeconds(1)).run(tx -> tx.enlist(ROOMS, NORTH)))
                     .isNotInstanceOf(Outcome.Committed.class);
-            Patiently.await("the action has failed", PATIENCE, () -> seen.contains("wallet"));
+            Patiently.await("the action has failed", MAX_WAIT, () -> seen.contains("wallet"));
             trip.cancel("unknown tenant");
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
             assertThat(trip.status().state()).isEqualTo(SagaState.COMPENSATED);
         }
         assertThat(database.bookings()).isEmpty();
@@ -295,7 +295,7 @@ class KitHookTest {
                 }));
         try (Coordkit kit = setup.open()) {
             send(kit, "north");
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
         }
         assertThat(database.bookings()).containsExactlyInAnyOrder("north has outer", "north has north inner");
     }

@@ -20,7 +20,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** A new database with the bookings of two tenants, and the application's pool for it. */
 final class TenantDatabase implements AutoCloseable {
     static final List<String> TENANTS = List.of("north", "south");
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     final HikariDataSource pool = new HikariDataSource();
     final Separation separation;

@@ -39,7 +39,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** A request has its own entity manager. The pool has one connection, which the request and the steps both need. */
 class OpenInViewTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private static ConfigurableApplicationContext application;
 
@@ -120,7 +120,7 @@ class OpenInViewTest {
     @Test
     void queriesBeforeAndInsideTheBody_leaveTheConnectionToTheTries_andTheEntitiesAttached() throws Exception {
         Item item = query();
-        Outcome<Item> outcome = tcc.begin(gid).timeout(PATIENCE).run(tx -> {
+        Outcome<Item> outcome = tcc.begin(gid).timeout(MAX_WAIT).run(tx -> {
             assertThat(hasConnection()).isFalse();
             query();
             tx.call(idle, "at once");
@@ -133,9 +133,9 @@ class OpenInViewTest {
     @Test
     void aRequestThatMayWaitForAnotherRun_returnsItsConnection() throws Exception {
         query();
-        tcc.runOnce(gid, PATIENCE, () -> {
+        tcc.runOnce(gid, MAX_WAIT, () -> {
                     assertThat(hasConnection()).isFalse();
-                    return tcc.begin(gid).timeout(PATIENCE).run(tx -> tx.enlist(idle, "once"));
+                    return tcc.begin(gid).timeout(MAX_WAIT).run(tx -> tx.enlist(idle, "once"));
                 })
                 .orElseThrow();
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Three members, of which one at a time is killed or paused, including the leader. */
 class EtcdClusterTest {
     private static final Duration TTL = ofSeconds(60);
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
 
     private List<EtcdServer> members;
     private LockClient client;
@@ -49,11 +49,11 @@ class EtcdClusterTest {
     @Test
     void hold_survivesDeathOfEachMember_andTokensRise() throws Exception {
         long before = 0;
-        try (Hold held = client.mutex("held").acquire(PATIENCE)) {
+        try (Hold held = client.mutex("held").acquire(MAX_WAIT)) {
             for (EtcdServer member : members) {
                 member.kill9();
                 for (int i = 0; i < 10; i++) {
-                    try (Hold hold = (i % 2 == 0 ? client : other).mutex("sku").acquire(PATIENCE)) {
+                    try (Hold hold = (i % 2 == 0 ? client : other).mutex("sku").acquire(MAX_WAIT)) {
                         assertThat(hold.token()).isGreaterThan(before);
                         before = hold.token();
                     }
@@ -64,16 +64,16 @@ class EtcdClusterTest {
                 member.restart();
             }
         }
-        other.mutex("held").acquire(PATIENCE).close();
+        other.mutex("held").acquire(MAX_WAIT).close();
     }
 
     @Test
     void hold_survivesPauseOfEachMember() throws Exception {
-        try (Hold held = client.mutex("held").acquire(PATIENCE)) {
+        try (Hold held = client.mutex("held").acquire(MAX_WAIT)) {
             for (EtcdServer member : members) {
                 member.pause();
-                client.mutex("sku").acquire(PATIENCE).close();
-                other.mutex("sku").acquire(PATIENCE).close();
+                client.mutex("sku").acquire(MAX_WAIT).close();
+                other.mutex("sku").acquire(MAX_WAIT).close();
                 held.check();
                 member.resume();
             }
@@ -87,6 +87,6 @@ class EtcdClusterTest {
         Assertions.assertThatThrownBy(() -> client.mutex("sku").acquire(ofSeconds(2)))
                 .isInstanceOf(LockUnreachableException.class);
         members.get(1).restart();
-        client.mutex("sku").acquire(PATIENCE).close();
+        client.mutex("sku").acquire(MAX_WAIT).close();
     }
 }

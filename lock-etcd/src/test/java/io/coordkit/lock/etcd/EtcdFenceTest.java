@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class EtcdFenceTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private final String name = "stock:" + UUID.randomUUID();
     private final ByteSequence key = bytes(name);
@@ -34,9 +34,9 @@ class EtcdFenceTest {
         EtcdServer server = Servers.shared().etcd();
         etcd = Client.builder().endpoints("http://" + server.address()).build();
         try (LockClient locks = EtcdLocks.using(etcd)) {
-            older = locks.mutex(name).acquire(PATIENCE);
+            older = locks.mutex(name).acquire(MAX_WAIT);
             older.close();
-            newer = locks.mutex(name).acquire(PATIENCE);
+            newer = locks.mutex(name).acquire(MAX_WAIT);
             newer.close();
         }
     }

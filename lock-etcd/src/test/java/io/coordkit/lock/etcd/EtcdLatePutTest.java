@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Calls that reach etcd after their sender has given up. */
 class EtcdLatePutTest {
     private static final Duration TTL = ofSeconds(30);
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
 
     @Test
     void latePut_ofAbandonedRequest_holdsNothing() throws Exception {
@@ -38,13 +38,13 @@ class EtcdLatePutTest {
                         .build()) {
             try (LockClient locks = EtcdLocks.using(jetcd, LockOptions.DEFAULTS.withTtl(TTL), CoordObserver.NONE);
                     LockClient others = EtcdLocks.connect("etcd://" + server.address())) {
-                Hold keepsTheLeaseAlive = locks.mutex("other").acquire(PATIENCE);
+                Hold keepsTheLeaseAlive = locks.mutex("other").acquire(MAX_WAIT);
                 network.hold();
                 assertThatThrownBy(() -> locks.mutex("sku").tryAcquire()).isInstanceOf(LockUnreachableException.class);
                 assertThat(network.count()).as("delayed calls").isPositive();
                 network.pass();
-                others.mutex("sku").acquire(PATIENCE).close();
-                assertThat(locks.mutex("sku").tryAcquire(PATIENCE))
+                others.mutex("sku").acquire(MAX_WAIT).close();
+                assertThat(locks.mutex("sku").tryAcquire(MAX_WAIT))
                         .as("etcd has acknowledged the removal of the first entry")
                         .hasValueSatisfying(Hold::close);
 
@@ -84,7 +84,7 @@ class EtcdLatePutTest {
                     PutOption.builder().withLeaseId(key.getLease()).build();
             jetcd.getKVClient().put(key.getKey(), key.getValue(), sameLease).join();
 
-            Patiently.await("the stray key is deleted", PATIENCE, () -> {
+            Patiently.await("the stray key is deleted", MAX_WAIT, () -> {
                 now.addAndGet(ofSeconds(40).toNanos());
                 backend.renew(List.of(kept)).get(0).toCompletableFuture().join();
                 return inspector.keys("ck/l/3/sku/").isEmpty();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** All holds and waiters of a client share one lease. */
 class EtcdLeaseTest {
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
     private static EtcdServer server;
     private static EtcdInspector inspector;
 
@@ -103,23 +103,23 @@ class EtcdLeaseTest {
                         .build();
                 LockClient locks = EtcdLocks.using(jetcd, LockOptions.DEFAULTS.withTtl(ttl), CoordObserver.NONE);
                 LockClient others = connect(ofSeconds(60))) {
-            Hold theirs = others.mutex("theirs").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = locks.mutex("theirs").acquireAsync(PATIENCE.multipliedBy(3));
+            Hold theirs = others.mutex("theirs").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = locks.mutex("theirs").acquireAsync(MAX_WAIT.multipliedBy(3));
             List<Hold> holds = new ArrayList<>();
             for (int i = 0; i < 250; i++) {
-                holds.add(locks.mutex("many:" + i).acquire(PATIENCE));
+                holds.add(locks.mutex("many:" + i).acquire(MAX_WAIT));
             }
             assertThat(inspector.leasesInUse())
                     .filteredOn(lease -> !before.contains(lease))
                     .hasSize(2);
-            Patiently.await("three keep-alives", PATIENCE.multipliedBy(2), () -> keepAlives.count.get() >= 3);
+            Patiently.await("three keep-alives", MAX_WAIT.multipliedBy(2), () -> keepAlives.count.get() >= 3);
             int count = keepAlives.count.get();
             long quarters = (System.nanoTime() - start) / ttl.dividedBy(4).toNanos();
             assertThat(count).isLessThanOrEqualTo((int) quarters + 1);
             assertThat(others.mutex("many:0").tryAcquire()).isEmpty();
             holds.forEach(Hold::check);
             theirs.close();
-            waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).close();
+            waiting.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).close();
         }
     }
 
@@ -129,16 +129,16 @@ class EtcdLeaseTest {
         try (LockClient holding = connect(ofSeconds(60));
                 LockClient first = connect(ttl);
                 LockClient second = connect(ofSeconds(60))) {
-            Hold held = holding.mutex("queue").acquire(PATIENCE);
-            CompletableFuture<Hold> firstIn = first.mutex("queue").acquireAsync(PATIENCE.multipliedBy(2));
+            Hold held = holding.mutex("queue").acquire(MAX_WAIT);
+            CompletableFuture<Hold> firstIn = first.mutex("queue").acquireAsync(MAX_WAIT.multipliedBy(2));
             assertThat(first.mutex("queue").tryAcquire(ofSeconds(2))).isEmpty();
-            CompletableFuture<Hold> secondIn = second.mutex("queue").acquireAsync(PATIENCE.multipliedBy(2));
+            CompletableFuture<Hold> secondIn = second.mutex("queue").acquireAsync(MAX_WAIT.multipliedBy(2));
             assertThat(second.mutex("queue").tryAcquire(ttl.plusSeconds(2))).isEmpty();
             held.close();
-            Hold next = firstIn.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            Hold next = firstIn.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(secondIn).isNotDone();
             next.close();
-            try (Hold last = secondIn.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            try (Hold last = secondIn.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(last.token()).isGreaterThan(next.token()).isGreaterThan(held.token());
             }
         }
@@ -184,7 +184,7 @@ class EtcdLeaseTest {
     }
 
     private static <T> T answer(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return stage.toCompletableFuture().get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Test
@@ -192,14 +192,14 @@ class EtcdLeaseTest {
         List<Long> before = inspector.leases();
         try (LockClient locks = connect(ofSeconds(20));
                 LockClient others = connect(ofSeconds(60))) {
-            Hold first = locks.mutex("a").acquire(PATIENCE);
-            Hold second = locks.mutex("b").acquire(PATIENCE);
+            Hold first = locks.mutex("a").acquire(MAX_WAIT);
+            Hold second = locks.mutex("b").acquire(MAX_WAIT);
             CountDownLatch lost = new CountDownLatch(2);
             first.onLost(lost::countDown);
             second.onLost(lost::countDown);
             inspector.leases().stream().filter(lease -> !before.contains(lease)).forEach(inspector::revoke);
-            assertThat(lost.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
-            try (Hold again = locks.mutex("a").acquire(PATIENCE)) {
+            assertThat(lost.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+            try (Hold again = locks.mutex("a").acquire(MAX_WAIT)) {
                 assertThat(again.token()).isGreaterThan(first.token());
                 assertThat(others.mutex("a").tryAcquire()).isEmpty();
             }
@@ -211,18 +211,18 @@ class EtcdLeaseTest {
         List<Long> before = inspector.leases();
         try (LockClient locks = connect(ofSeconds(20));
                 LockClient holding = connect(ofSeconds(60))) {
-            Hold held = locks.mutex("first").acquire(PATIENCE);
+            Hold held = locks.mutex("first").acquire(MAX_WAIT);
             List<Long> waitersLease = inspector.leases().stream()
                     .filter(lease -> !before.contains(lease))
                     .toList();
-            Hold inTheWay = holding.mutex("c").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = locks.mutex("c").acquireAsync(PATIENCE);
+            Hold inTheWay = holding.mutex("c").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = locks.mutex("c").acquireAsync(MAX_WAIT);
             assertThat(locks.mutex("c").tryAcquire(ofSeconds(2))).isEmpty();
             waitersLease.forEach(inspector::revoke);
-            Patiently.await("the client notices it", PATIENCE, () -> !held.isHeld());
+            Patiently.await("the client notices it", MAX_WAIT, () -> !held.isHeld());
             assertThat(locks.mutex("c").tryAcquire(ofSeconds(1))).isEmpty();
             inTheWay.close();
-            waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).close();
+            waiting.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).close();
         }
     }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class EtcdLocksTest {
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static EtcdServer server;
     private static EtcdInspector inspector;
 
@@ -58,7 +58,7 @@ class EtcdLocksTest {
     void callersClient_isUsedAndLeftOpen() throws Exception {
         Client client = Client.builder().endpoints("http://" + server.address()).build();
         try (LockClient locks = EtcdLocks.using(client)) {
-            locks.mutex("mine").acquire(PATIENCE).close();
+            locks.mutex("mine").acquire(MAX_WAIT).close();
         }
         assertThat(client.getLeaseClient().grant(5).join().getID()).isNotZero();
         client.close();
@@ -70,11 +70,11 @@ class EtcdLocksTest {
         CoordObserver observer = event -> threads.add(Thread.currentThread().getName());
         try (LockClient locks = EtcdLocks.connect("etcd://" + server.address(), LockOptions.DEFAULTS, observer)) {
             for (int i = 0; i < 5; i++) {
-                var both = locks.mutex("outer").acquireAsync(PATIENCE).thenAccept(outer -> {
-                    locks.mutex("inner").acquireAsync(PATIENCE).join().close();
+                var both = locks.mutex("outer").acquireAsync(MAX_WAIT).thenAccept(outer -> {
+                    locks.mutex("inner").acquireAsync(MAX_WAIT).join().close();
                     outer.close();
                 });
-                assertThat(both).succeedsWithin(PATIENCE);
+                assertThat(both).succeedsWithin(MAX_WAIT);
             }
         }
         assertThat(threads).isNotEmpty().noneMatch(name -> name.startsWith("grpc-default-executor"));
@@ -83,7 +83,7 @@ class EtcdLocksTest {
     @Test
     void mutexKeys_haveLayoutVersion1() throws Exception {
         try (LockClient locks = connect(ofSeconds(30));
-                Hold hold = locks.mutex("sku/\u00e9").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("sku/\u00e9").acquire(MAX_WAIT)) {
             var entries = inspector.entries("ck/l/6/sku/\u00e9/");
             assertThat(entries).hasSize(1);
             assertThat(inspector.keys("ck/l/6/sku/"))
@@ -102,7 +102,7 @@ class EtcdLocksTest {
         Set<String> used = new HashSet<>();
         try (LockClient locks = connect(ofSeconds(30))) {
             for (int i = 0; i < 50; i++) {
-                try (Hold hold = locks.mutex("busy").acquire(PATIENCE)) {
+                try (Hold hold = locks.mutex("busy").acquire(MAX_WAIT)) {
                     used.addAll(inspector.keys(EtcdLayout.DEFAULT.mutexPrefix(hold.name())));
                 }
             }
@@ -113,7 +113,7 @@ class EtcdLocksTest {
     @Test
     void readWriteKeys_haveLayoutVersion1() throws Exception {
         try (LockClient locks = connect(ofSeconds(30))) {
-            try (Hold hold = locks.readWrite("sku/\u00e9").write().acquire(PATIENCE)) {
+            try (Hold hold = locks.readWrite("sku/\u00e9").write().acquire(MAX_WAIT)) {
                 var entries = inspector.entries("ck/s/6/sku/\u00e9/");
                 assertThat(entries).hasSize(1);
                 String own =
@@ -136,34 +136,34 @@ class EtcdLocksTest {
     void laterWriterOfLockInUse_getsGreaterToken() throws Exception {
         try (LockClient locks = connect(ofSeconds(30))) {
             ReadWriteMutex lock = locks.readWrite("in use");
-            Hold first = lock.write().acquire(PATIENCE);
-            CompletableFuture<Hold> reading = lock.read().acquireAsync(PATIENCE);
+            Hold first = lock.write().acquire(MAX_WAIT);
+            CompletableFuture<Hold> reading = lock.read().acquireAsync(MAX_WAIT);
             Patiently.await(
                     "the reader is in the queue",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> inspector
                                     .keys(EtcdLayout.DEFAULT.sharedPrefix("in use"))
                                     .size()
                             == 2);
             first.close();
-            Hold reader = reading.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            Hold reader = reading.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             Patiently.await(
                     "the first writer has left the queue",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> inspector
                                     .keys(EtcdLayout.DEFAULT.sharedPrefix("in use"))
                                     .size()
                             == 1);
-            CompletableFuture<Hold> writing = lock.write().acquireAsync(PATIENCE);
+            CompletableFuture<Hold> writing = lock.write().acquireAsync(MAX_WAIT);
             Patiently.await(
                     "the second writer is in the queue",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> inspector
                                     .keys(EtcdLayout.DEFAULT.sharedPrefix("in use"))
                                     .size()
                             == 2);
             reader.close();
-            try (Hold second = writing.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            try (Hold second = writing.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(second.token()).isGreaterThan(first.token());
             }
         }
@@ -181,7 +181,7 @@ class EtcdLocksTest {
         try (LockClient locks = connect(ofSeconds(30));
                 LockClient others = connect(ofSeconds(40))) {
             for (int i = 0; i < 200; i++) {
-                try (Hold hold = locks.mutex("order:" + i).acquire(PATIENCE)) {
+                try (Hold hold = locks.mutex("order:" + i).acquire(MAX_WAIT)) {
                     assertThat(others.mutex(hold.name()).tryAcquire()).isEmpty();
                     used.addAll(inspector.leasesInUse());
                 }
@@ -191,7 +191,7 @@ class EtcdLocksTest {
         Patiently.await("all leases have ended", ofMinutes(1), () -> leasesBefore.containsAll(inspector.leases()));
         assertThat(inspector.keys("ck/")).noneMatch(key -> key.contains("order:"));
         // The network library keeps its threads for another second.
-        long giveUp = System.nanoTime() + PATIENCE.toNanos();
+        long giveUp = System.nanoTime() + MAX_WAIT.toNanos();
         while (!threadsBefore.containsAll(threads()) && System.nanoTime() - giveUp < 0) {
             TimeUnit.MILLISECONDS.sleep(100);
         }
@@ -212,7 +212,7 @@ class EtcdLocksTest {
         properties.setProperty("coordkit.locks.ttl", "PT25S");
         properties.setProperty("coordkit.locks.require", "fenced, survives_node_loss, fair");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(properties));
-                Hold hold = kit.locks().mutex("facade").acquire(PATIENCE)) {
+                Hold hold = kit.locks().mutex("facade").acquire(MAX_WAIT)) {
             assertThat(hold.remaining()).isBetween(ofSeconds(1), ofSeconds(25));
             assertThat(kit.locks().guarantees().has(LockGuarantee.FENCED_AFTER_DATA_LOSS))
                     .isFalse();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Locks with a lease, and calls that reach etcd late. */
 class EtcdOwnLeaseTest {
     private static final Duration TTL = Duration.ofMinutes(2);
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
     private static final EtcdServer SERVER = EtcdServer.start();
     private static final EtcdInspector INSPECTOR = EtcdInspector.of(SERVER);
 
@@ -55,7 +55,7 @@ class EtcdOwnLeaseTest {
     }
 
     private static <T> T answer(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return stage.toCompletableFuture().get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private LockStatus status() throws Exception {
@@ -72,7 +72,7 @@ class EtcdOwnLeaseTest {
     private Answer answerWithLatePut(Candidacy asking) throws Exception {
         network.hold();
         CompletionStage<Answer> answer = asking.request();
-        Patiently.await("the put is on its way", PATIENCE, () -> network.count() > 0);
+        Patiently.await("the put is on its way", MAX_WAIT, () -> network.count() > 0);
         network.pass();
         return answer(answer);
     }
@@ -103,7 +103,7 @@ class EtcdOwnLeaseTest {
         answer(request.keepFor(ofHours(4)));
         Patiently.await(
                 "the shared lease is revoked",
-                PATIENCE,
+                MAX_WAIT,
                 () -> INSPECTOR.leases().size() == 1);
         assertThat(answer(request.keepFor(ofHours(1)))).isInstanceOf(Renewal.Extended.class);
         assertThat(status().left().orElseThrow()).isLessThanOrEqualTo(ofHours(1));
@@ -145,7 +145,7 @@ class EtcdOwnLeaseTest {
         LockStatus holder = status();
         network.hold();
         CompletionStage<Renewal> extension = request.keepFor(ofHours(2));
-        Patiently.await("the move is repeated", PATIENCE, () -> network.count() > 1);
+        Patiently.await("the move is repeated", MAX_WAIT, () -> network.count() > 1);
         network.deliverFirst();
         network.pass();
         assertThat(answer(admin.revoke(holder, "it hangs"))).isTrue();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** One etcd that speaks only TLS and requires a password. */
 class EtcdSecurityTest {
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static final String PASSWORD = "p@ss:w/ord";
     private static final String ESCAPED = "p%40ss%3Aw%2Ford";
 
@@ -77,15 +77,15 @@ class EtcdSecurityTest {
     void rightCredentials_allowLocksAndRenewals() throws Exception {
         try (LockClient locks = open("root:" + ESCAPED, certificates.ca());
                 LockClient others = open("root:" + ESCAPED, certificates.ca());
-                Hold hold = locks.mutex("a").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("a").acquire(MAX_WAIT)) {
             Patiently.awaitRenewal(hold);
             Patiently.awaitRenewal(hold);
             assertThat(others.mutex("a").tryAcquire()).isEmpty();
-            Hold busy = locks.mutex("b").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = others.mutex("b").acquireAsync(PATIENCE);
+            Hold busy = locks.mutex("b").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = others.mutex("b").acquireAsync(MAX_WAIT);
             assertThat(Patiently.tryAcquire(others.mutex("b"), ofMillis(500))).isEmpty();
             busy.close();
-            waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
+            waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).close();
         }
     }
 

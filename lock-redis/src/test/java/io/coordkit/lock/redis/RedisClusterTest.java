@@ -26,7 +26,7 @@ class RedisClusterTest {
     /** Longer than a busy machine may delay a renewal. */
     private static final Duration TTL = ofSeconds(18);
 
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
     private static final int LOCKS = 60;
 
     @Test
@@ -39,7 +39,7 @@ class RedisClusterTest {
             List<Hold> doomed = new ArrayList<>();
             List<Hold> safe = new ArrayList<>();
             for (int i = 0; i < LOCKS; i++) {
-                Hold hold = client.mutex("shard:" + i).acquire(PATIENCE);
+                Hold hold = client.mutex("shard:" + i).acquire(MAX_WAIT);
                 boolean there = cluster.masterOf(RedisKeys.of(hold.name()).lock()) == silent;
                 (there ? doomed : safe).add(hold);
             }
@@ -53,12 +53,12 @@ class RedisClusterTest {
                 assertThat(others.mutex(safe.get(0).name()).tryAcquire()).isEmpty();
                 safe.forEach(Hold::check); // all were renewed since the pause, because it is longer than the TTL
                 safe.get(1).close();
-                others.mutex(safe.get(1).name()).acquire(PATIENCE).close();
+                others.mutex(safe.get(1).name()).acquire(MAX_WAIT).close();
             } finally {
                 silent.resume();
             }
             for (Hold lost : doomed) {
-                try (Hold next = others.mutex(lost.name()).acquire(PATIENCE)) {
+                try (Hold next = others.mutex(lost.name()).acquire(MAX_WAIT)) {
                     assertThat(next.token()).isGreaterThan(lost.token());
                 }
             }
@@ -71,7 +71,7 @@ class RedisClusterTest {
         try (RedisCluster cluster = RedisCluster.start("--cluster-node-timeout", "600000");
                 LockClient client = connect(cluster.uri())) {
             String name = nameOn(cluster, 0);
-            client.mutex(name).acquire(PATIENCE).close(); // leaves the bucket's high-water mark
+            client.mutex(name).acquire(MAX_WAIT).close(); // leaves the bucket's high-water mark
             String highWater = RedisKeys.of(name).highWater();
             RedisServer from = cluster.masters().get(0);
             RedisServer to = cluster.masters().get(2);
@@ -81,12 +81,12 @@ class RedisClusterTest {
             assertThatThrownBy(() -> client.mutex(name).tryAcquire())
                     .isInstanceOf(LockUnreachableException.class)
                     .hasMessageContaining("TRYAGAIN");
-            CompletableFuture<Hold> waiting = client.mutex(name).acquireAsync(PATIENCE);
+            CompletableFuture<Hold> waiting = client.mutex(name).acquireAsync(MAX_WAIT);
             from.command("MIGRATE", "127.0.0.1", Integer.toString(to.port()), highWater, "0", "5000");
             for (RedisServer node : List.of(to, from)) {
                 node.command("CLUSTER", "SETSLOT", slot, "NODE", to.command("CLUSTER", "MYID"));
             }
-            waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
+            waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).close();
 
             // Only from here on, a server that does not answer for a moment counts as dead.
             cluster.servers().forEach(node -> node.command("CONFIG", "SET", "cluster-node-timeout", "2000"));
@@ -95,7 +95,7 @@ class RedisClusterTest {
             String other = nameOn(cluster, 2);
             Patiently.await(
                     "the cluster to fail",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> to.command("CLUSTER", "INFO").contains("cluster_state:fail"));
             assertThatThrownBy(() -> client.mutex(other).tryAcquire())
                     .isInstanceOf(LockUnreachableException.class)
@@ -103,7 +103,7 @@ class RedisClusterTest {
             for (int node : new int[] {0, 2, 3, 5}) {
                 cluster.servers().get(node).command("CONFIG", "SET", "cluster-require-full-coverage", "no");
             }
-            client.mutex(other).acquire(PATIENCE).close();
+            client.mutex(other).acquire(MAX_WAIT).close();
         }
     }
 

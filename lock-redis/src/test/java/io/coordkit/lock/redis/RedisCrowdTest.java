@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Thousands of locks at once: the connections, threads and calls that they need, and the keys that they leave. */
 class RedisCrowdTest {
-    private static final Duration PATIENCE = ofMinutes(2);
+    private static final Duration MAX_WAIT = ofMinutes(2);
     private static final int BUCKETS = 256;
     private static final int AT_ONCE = 200;
     private static final int FEW = 500;
@@ -87,7 +87,7 @@ class RedisCrowdTest {
     }
 
     private static void awaitOnlyHighWaterMarks() {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + MAX_WAIT.toNanos();
         while (Integer.parseInt(server.command("DBSIZE")) > BUCKETS) {
             TooLate.check(deadline, "when keys are left");
             LockSupport.parkNanos(50_000_000);
@@ -99,7 +99,7 @@ class RedisCrowdTest {
         for (int i = from; i < to; i += AT_ONCE) {
             List<CompletableFuture<?>> asked = new ArrayList<>();
             for (int j = i; j < Math.min(to, i + AT_ONCE); j++) {
-                CompletableFuture<Hold> holding = client.mutex("crowd:" + j).acquireAsync(PATIENCE);
+                CompletableFuture<Hold> holding = client.mutex("crowd:" + j).acquireAsync(MAX_WAIT);
                 asked.add(holding);
             }
             all(asked);
@@ -107,7 +107,7 @@ class RedisCrowdTest {
     }
 
     private static void all(List<CompletableFuture<?>> asked) throws Exception {
-        CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new)).get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static int threads() {

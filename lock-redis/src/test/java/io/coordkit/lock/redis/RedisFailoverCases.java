@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 abstract class RedisFailoverCases {
     /** Shorter than the time after which Redisson by itself replaces a silent connection. */
-    private static final Duration PATIENCE = Duration.ofSeconds(28);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(28);
 
     /** So long that no lock expires, and that only a message can wake a waiter in time. */
     private static final LockOptions OPTIONS = LockOptions.DEFAULTS.withTtl(Duration.ofMinutes(10));
@@ -64,7 +64,7 @@ abstract class RedisFailoverCases {
         try (RedisEndpoint redis = RedisEndpoint.start();
                 Application application = application(RedisAddress.parse(redis.uri()));
                 LockClient locks = Patiently.open(() -> RedisLocks.on(application.redis()));
-                Hold hold = locks.mutex("a").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("a").acquire(MAX_WAIT)) {
             RedisFence fence = Patiently.open(() -> RedisFence.on(application.redis(), 1));
             assertThat(fence.set("{a}", "before", hold)).isTrue();
 
@@ -84,14 +84,14 @@ abstract class RedisFailoverCases {
                         Patiently.open(() -> RedisLocks.connect(redis.uri(), OPTIONS, CoordObserver.NONE))) {
             RedisServer old = redis.primary();
             Hold held =
-                    handOver(handOver(holder.mutex("kept").acquire(PATIENCE), waiter, () -> old), holder, () -> old);
+                    handOver(handOver(holder.mutex("kept").acquire(MAX_WAIT), waiter, () -> old), holder, () -> old);
             CompletableFuture<Hold> waiting = queue(waiter, redis::primary);
             RedisServer next = redis.failOver();
             await("the old primary follows the new one", () -> follows(old, next));
 
             held.close();
 
-            assertThat(waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).isHeld())
+            assertThat(waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).isHeld())
                     .isTrue();
             assertThat(has(next, "kept")).as("the lock is stored").isTrue();
         }
@@ -145,7 +145,7 @@ abstract class RedisFailoverCases {
                 LockClient byUri = Patiently.open(() -> RedisLocks.connect(uri, OPTIONS, CoordObserver.NONE));
                 LockClient shared = Patiently.open(() ->
                         RedisLocks.on(application.redis(), new RedisLockOptions(OPTIONS, false), CoordObserver.NONE))) {
-            Hold held = handOver(handOver(byUri.mutex("kept").acquire(PATIENCE), shared, primary), byUri, primary);
+            Hold held = handOver(handOver(byUri.mutex("kept").acquire(MAX_WAIT), shared, primary), byUri, primary);
             for (int round = 0; round < ROUNDS; round++) {
                 change.run();
 
@@ -164,7 +164,7 @@ abstract class RedisFailoverCases {
     private static void awaitUse(LockClient client, RedisServer primary) {
         await("a lock is granted by " + primary, () -> {
             String name = nextNameBeside("kept");
-            try (Hold hold = client.mutex(name).acquireAsync(PATIENCE).join()) {
+            try (Hold hold = client.mutex(name).acquireAsync(MAX_WAIT).join()) {
                 return has(primary, hold.name());
             }
         });
@@ -179,7 +179,7 @@ abstract class RedisFailoverCases {
     }
 
     private static CompletableFuture<Hold> queue(LockClient next, Supplier<RedisServer> primary) {
-        CompletableFuture<Hold> waiting = next.mutex("kept").acquireAsync(PATIENCE.multipliedBy(4));
+        CompletableFuture<Hold> waiting = next.mutex("kept").acquireAsync(MAX_WAIT.multipliedBy(4));
         await("the waiter is in the queue and listens at the primary", () -> {
             String waiter = primary.get().command("ZRANGE", RedisKeys.of("kept").queue(), "0", "-1");
             return primary.get()
@@ -193,7 +193,7 @@ abstract class RedisFailoverCases {
     private static Hold handOver(Hold held, LockClient next, Supplier<RedisServer> primary) throws Exception {
         CompletableFuture<Hold> waiting = queue(next, primary);
         held.close();
-        Hold granted = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Hold granted = waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(granted.token()).isGreaterThan(held.token());
         return granted;
     }
@@ -203,6 +203,6 @@ abstract class RedisFailoverCases {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 }

@@ -28,7 +28,7 @@ import org.redisson.config.Config;
 import org.redisson.config.NameMapper;
 
 class RedisFenceTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private final String key = "stock:" + UUID.randomUUID();
     private RedisServer server;
@@ -43,9 +43,9 @@ class RedisFenceTest {
         config.useSingleServer().setAddress(server.uri());
         redisson = Redisson.create(config);
         try (LockClient locks = RedisLocks.connect(server.uri())) {
-            older = locks.mutex(key).acquire(PATIENCE);
+            older = locks.mutex(key).acquire(MAX_WAIT);
             older.close();
-            newer = locks.mutex(key).acquire(PATIENCE);
+            newer = locks.mutex(key).acquire(MAX_WAIT);
             newer.close();
         }
     }
@@ -155,7 +155,7 @@ class RedisFenceTest {
             RedisFence fence = RedisFence.using(client, 0);
             evicting.restart();
             AtomicReference<Throwable> refusal = new AtomicReference<>();
-            Patiently.await("an answer", PATIENCE, () -> {
+            Patiently.await("an answer", MAX_WAIT, () -> {
                 refusal.set(catchThrowable(() -> fence.set(key, "1", older)));
                 return !(refusal.get() instanceof RedisException); // while the client connects again
             });

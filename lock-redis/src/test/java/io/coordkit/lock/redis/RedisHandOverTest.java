@@ -26,7 +26,7 @@ class RedisHandOverTest {
     /** Nothing renews the requests of these tests, so their TTL is longer than any test. */
     private static final Duration TTL = ofMinutes(5);
 
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
 
     private final RedisServer server = Servers.shared().redis();
     private final String name = "hand-over:" + UUID.randomUUID();
@@ -55,11 +55,11 @@ class RedisHandOverTest {
     }
 
     private void awaitWakeUp() throws InterruptedException {
-        assertThat(wakeUps.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(wakeUps.tryAcquire(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private static <T> T get(CompletionStage<T> answer) throws Exception {
-        return answer.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return answer.toCompletableFuture().get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** The client then need not ask again when its own last release is acknowledged. */
@@ -156,10 +156,10 @@ class RedisHandOverTest {
         get(waiting.abandon());
         Candidacy dead = backend.stand(name, ofSeconds(10), () -> {}); // ignores that it gets the lock
         try (LockClient next = RedisLocks.connect(server.uri())) {
-            var served = next.mutex(name).acquireAsync(PATIENCE);
+            var served = next.mutex(name).acquireAsync(MAX_WAIT);
             assertThat(get(dead.request())).isInstanceOf(Answer.Pending.class);
             get(holder.abandon());
-            Hold hold = served.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            Hold hold = served.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(get(dead.request())).isInstanceOf(Answer.Pending.class);
             hold.close();
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The setting {@code lazy}, with a Redis that is down when the client is opened. */
 class RedisLazyTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     @Test
     void lazyClient_opensWithoutRedis_andWorksWhenRedisIsUp() throws Exception {
@@ -30,12 +30,12 @@ class RedisLazyTest {
             Settings lazy = new Settings("coordkit.locks.", Map.of("lazy", "true", "ttl", "PT18S"));
             try (LockClient locks = Locks.open(server.uri(), lazy, CoordObserver.NONE)) {
                 assertThatThrownBy(() -> locks.mutex("sku").tryAcquire()).isInstanceOf(LockUnreachableException.class);
-                CompletableFuture<Hold> waiting = locks.mutex("sku").acquireAsync(PATIENCE);
+                CompletableFuture<Hold> waiting = locks.mutex("sku").acquireAsync(MAX_WAIT);
                 server.restart();
                 try (Hold hold = waiting.get()) {
                     Patiently.awaitRenewal(hold);
                 }
-                try (Hold next = locks.mutex("sku").acquire(PATIENCE)) {
+                try (Hold next = locks.mutex("sku").acquire(MAX_WAIT)) {
                     assertThat(locks.admin().inspect(next.name())).isPresent();
                 }
             }

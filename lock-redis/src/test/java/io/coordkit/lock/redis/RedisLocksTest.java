@@ -32,7 +32,7 @@ import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 class RedisLocksTest {
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static RedisServer server;
 
     @BeforeAll
@@ -49,7 +49,7 @@ class RedisLocksTest {
     void callersRedisson_isUsedAndLeftOpen() throws Exception {
         RedissonClient redisson = redisson();
         try (LockClient locks = RedisLocks.using(redisson)) {
-            locks.mutex("mine").acquire(PATIENCE).close();
+            locks.mutex("mine").acquire(MAX_WAIT).close();
         }
         assertThat(redisson.isShutdown()).isFalse();
         assertThat(redisson.getKeys().count()).isNotNegative();
@@ -60,7 +60,7 @@ class RedisLocksTest {
     void mutexKeys_haveLayoutVersion1() throws Exception {
         RedissonClient redisson = redisson();
         try (LockClient locks = RedisLocks.connect(server.uri());
-                Hold hold = locks.mutex("sku:4711").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("sku:4711").acquire(MAX_WAIT)) {
             String value = redisson.<String>getBucket("ck:{59}:l:sku:4711", StringCodec.INSTANCE)
                     .get();
             assertThat(value).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1 " + (hold.token() >> 10));
@@ -75,7 +75,7 @@ class RedisLocksTest {
     @Test
     void readWriteKeys_haveLayoutVersion1() throws Exception {
         try (LockClient locks = RedisLocks.connect(server.uri());
-                Hold hold = locks.readWrite("sku:4711").write().acquire(PATIENCE)) {
+                Hold hold = locks.readWrite("sku:4711").write().acquire(MAX_WAIT)) {
             String writer =
                     server.command("ZRANGE", "ck:{59}:p:sku:4711", "0", "-1").strip();
             assertThat(writer).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1");
@@ -98,13 +98,13 @@ class RedisLocksTest {
         try (LockClient locks = RedisLocks.connect(server.uri(), options, CoordObserver.NONE);
                 LockClient others = RedisLocks.connect(server.uri(), options, CoordObserver.NONE)) {
             for (int i = 0; i < 1000; i++) {
-                try (Hold hold = locks.mutex("order:" + i).acquire(PATIENCE)) {
+                try (Hold hold = locks.mutex("order:" + i).acquire(MAX_WAIT)) {
                     assertThat(others.mutex(hold.name()).tryAcquire()).isEmpty();
                 }
             }
             Patiently.await(
                     "the last release",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> redisson.getKeys().getKeysStream().allMatch(key -> key.endsWith("}:h")));
         }
         assertThat(redisson.getKeys().count()).isBetween(1L, 256L);
@@ -117,8 +117,8 @@ class RedisLocksTest {
         try (RedisServer full = RedisServer.start();
                 LockClient locks =
                         RedisLocks.connect(full.uri(), LockOptions.DEFAULTS.withTtl(ttl), CoordObserver.NONE);
-                Hold mutex = locks.mutex("a").acquire(PATIENCE);
-                Hold reading = locks.readWrite("b").read().acquire(PATIENCE)) {
+                Hold mutex = locks.mutex("a").acquire(MAX_WAIT);
+                Hold reading = locks.readWrite("b").read().acquire(MAX_WAIT)) {
             full.command("CONFIG", "SET", "maxmemory", "1");
             Patiently.awaitRenewal(mutex);
             Patiently.awaitRenewal(mutex);
@@ -137,7 +137,7 @@ class RedisLocksTest {
         properties.setProperty("coordkit.locks.ttl", "PT25S");
         properties.setProperty("coordkit.locks.require", "fenced, fenced_after_data_loss");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(properties));
-                Hold hold = kit.locks().mutex("a").acquire(PATIENCE)) {
+                Hold hold = kit.locks().mutex("a").acquire(MAX_WAIT)) {
             assertThat(hold.remaining()).isBetween(ofSeconds(1), ofSeconds(25));
             assertThat(kit.locks().guarantees().has(LockGuarantee.FAIR)).isFalse();
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Passwords change in their files and on the servers, while lock clients run. */
 class RedisPasswordFileTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     @Test
     void oneServer(@TempDir Path folder) throws Exception {
@@ -52,23 +52,23 @@ class RedisPasswordFileTest {
         Map<String, String> settings = Map.of("user", "locks", "password-file", file.toString(), "ttl", "PT10M");
         try (LockClient mine = open(uri, settings);
                 LockClient other = open(uri, settings)) {
-            Hold held = mine.mutex("a").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(PATIENCE.multipliedBy(3));
+            Hold held = mine.mutex("a").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(MAX_WAIT.multipliedBy(3));
             awaitOnAny(servers, "ck:", "PUBSUB", "CHANNELS");
 
             Files.writeString(file, "second\n");
             setPassword(servers, "second");
-            mine.mutex("b").acquire(PATIENCE).close();
+            mine.mutex("b").acquire(MAX_WAIT).close();
 
             servers.forEach(server -> server.command("ACL", "LOG", "RESET"));
             setPassword(servers, "third");
             awaitOnAny(servers, "locks", "ACL", "LOG"); // a refused login
             Files.writeString(file, "third\n");
-            mine.mutex("c").acquire(PATIENCE).close();
+            mine.mutex("c").acquire(MAX_WAIT).close();
 
             awaitOnAny(servers, "ck:", "PUBSUB", "CHANNELS");
             held.close();
-            assertThat(waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).token())
+            assertThat(waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).token())
                     .isGreaterThan(held.token());
         }
     }
@@ -85,7 +85,7 @@ class RedisPasswordFileTest {
     private static void awaitOnAny(List<RedisServer> servers, String text, String... command) {
         Patiently.await(
                 List.of(command) + " to show " + text,
-                PATIENCE,
+                MAX_WAIT,
                 () -> servers.stream()
                         .anyMatch(server -> server.command(command).contains(text)));
     }
@@ -116,17 +116,17 @@ class RedisPasswordFileTest {
                 RedisServer sentinel = redis.sentinels().get(0);
                 Patiently.await(
                         "a failover begins",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> !asAdmin(sentinel, "SENTINEL FAILOVER " + RedisSentinels.MASTER_NAME)
                                 .contains("-"));
                 Patiently.await(
                         "a replica is promoted",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> replicas.stream()
                                 .anyMatch(replica -> replica.info("role").equals("master")));
                 first.kill9();
 
-                locks.mutex("a").acquire(PATIENCE).close();
+                locks.mutex("a").acquire(MAX_WAIT).close();
             }
         }
     }

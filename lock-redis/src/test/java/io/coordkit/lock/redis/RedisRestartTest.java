@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The effect of kill -9 on locks if Redis has no persistence. */
 class RedisRestartTest {
     private static final Duration TTL = ofSeconds(2);
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
 
     private RedisServer server;
     private LockClient client;
@@ -45,7 +45,7 @@ class RedisRestartTest {
         long before = 0;
         for (int restart = 0; restart < 3; restart++) {
             for (int i = 0; i < 50; i++) {
-                try (Hold hold = client.mutex("sku").acquire(PATIENCE)) {
+                try (Hold hold = client.mutex("sku").acquire(MAX_WAIT)) {
                     assertThat(hold.token()).isGreaterThan(before);
                     before = hold.token();
                 }
@@ -53,21 +53,21 @@ class RedisRestartTest {
             server.kill9();
             server.restart();
         }
-        try (Hold hold = client.mutex("sku").acquire(PATIENCE)) {
+        try (Hold hold = client.mutex("sku").acquire(MAX_WAIT)) {
             assertThat(hold.token()).isGreaterThan(before);
         }
     }
 
     @Test
     void holdForgottenByRedis_isReportedLost() throws Exception {
-        Hold held = client.mutex("sku").acquire(PATIENCE);
+        Hold held = client.mutex("sku").acquire(MAX_WAIT);
         CountDownLatch lost = new CountDownLatch(1);
         held.onLost(lost::countDown);
         server.kill9();
         server.restart();
-        assertThat(lost.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(lost.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         assertThat(held.isHeld()).isFalse();
-        try (Hold next = client.mutex("sku").acquire(PATIENCE)) {
+        try (Hold next = client.mutex("sku").acquire(MAX_WAIT)) {
             assertThat(next.token()).isGreaterThan(held.token());
         }
     }
@@ -76,12 +76,12 @@ class RedisRestartTest {
     void waiter_getsLockAfterRestart() throws Exception {
         try (LockClient other =
                 RedisLocks.connect(server.uri(), LockOptions.DEFAULTS.withTtl(TTL), CoordObserver.NONE)) {
-            Hold held = client.mutex("sku").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
+            Hold held = client.mutex("sku").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(MAX_WAIT);
             assertThat(Patiently.tryAcquire(other.mutex("sku"), ofMillis(200))).isEmpty();
             server.kill9();
             server.restart();
-            try (Hold next = waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            try (Hold next = waiting.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(next.token()).isGreaterThan(held.token());
             }
         }
@@ -89,7 +89,7 @@ class RedisRestartTest {
 
     @Test
     void deadRedis_isUnreachable_andItsHoldsEndAtTheirDeadline() throws Exception {
-        Hold held = client.mutex("sku").acquire(PATIENCE);
+        Hold held = client.mutex("sku").acquire(MAX_WAIT);
         CompletableFuture<Long> lostAt = new CompletableFuture<>();
         long deadline = System.nanoTime() + held.remaining().toNanos();
         held.onLost(() -> lostAt.complete(System.nanoTime()));
@@ -97,9 +97,9 @@ class RedisRestartTest {
         assertThatThrownBy(() -> client.mutex("other").tryAcquire())
                 .isInstanceOf(LockUnreachableException.class)
                 .hasMessageContaining("other");
-        Duration early = Duration.ofNanos(deadline - lostAt.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+        Duration early = Duration.ofNanos(deadline - lostAt.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
         assertThat(early).as("how long before its deadline it was lost").isLessThan(Duration.ofMillis(1));
         server.restart();
-        client.mutex("other").acquire(PATIENCE).close();
+        client.mutex("other").acquire(MAX_WAIT).close();
     }
 }

@@ -26,7 +26,7 @@ class RedisSentinelTest {
     private static final Duration LONG_TTL = ofSeconds(59); // longer than any failover
     private static final Duration RENEWED = LONG_TTL.minusSeconds(8); // a renewal comes every third of it
     private static final Duration SHORT_TTL = ofSeconds(2); // shorter
-    private static final Duration PATIENCE = ofMinutes(2);
+    private static final Duration MAX_WAIT = ofMinutes(2);
 
     @Test
     void failover_keepsHoldsOrReportsThemLost_andServesWaiters() throws Exception {
@@ -38,36 +38,36 @@ class RedisSentinelTest {
             RedisServer first = redis.primary();
             List<RedisServer> replicas = redis.replicas();
 
-            Hold kept = withLongTtl.mutex("kept").acquire(PATIENCE);
-            Hold expiring = hasty.mutex("expiring").acquire(PATIENCE);
+            Hold kept = withLongTtl.mutex("kept").acquire(MAX_WAIT);
+            Hold expiring = hasty.mutex("expiring").acquire(MAX_WAIT);
             CountDownLatch expired = new CountDownLatch(1);
             expiring.onLost(expired::countDown);
-            CompletableFuture<Hold> waiting = others.mutex("expiring").acquireAsync(PATIENCE);
+            CompletableFuture<Hold> waiting = others.mutex("expiring").acquireAsync(MAX_WAIT);
             assertThat(Patiently.tryAcquire(others.mutex("expiring"), ofMillis(500)))
                     .isEmpty();
             await("the replicas have it", () -> replicas.stream().allMatch(replica -> has(replica, "kept")));
 
             replicas.forEach(RedisServer::pause);
             first.command("CLIENT", "KILL", "TYPE", "replica"); // otherwise the writes wait in the replicas' sockets
-            Hold vanishing = withLongTtl.mutex("vanishing").acquire(PATIENCE);
+            Hold vanishing = withLongTtl.mutex("vanishing").acquire(MAX_WAIT);
             CountDownLatch vanished = new CountDownLatch(1);
             vanishing.onLost(vanished::countDown);
             long killedAt = System.nanoTime();
             first.kill9();
             replicas.forEach(RedisServer::resume);
 
-            assertThat(expired.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(expired.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                     .as("the holder whose TTL was shorter than the failover is notified")
                     .isTrue();
-            try (Hold next = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            try (Hold next = waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)) {
                 System.out.println("Sentinel failover: the waiter was in " + (System.nanoTime() - killedAt) / 1_000_000
                         + " ms after kill -9");
                 assertThat(next.token()).isGreaterThan(expiring.token());
             }
             assertThat(redis.primary()).isNotSameAs(first);
-            try (Hold again = others.mutex("vanishing").acquire(PATIENCE)) {
+            try (Hold again = others.mutex("vanishing").acquire(MAX_WAIT)) {
                 assertThat(again.token()).isGreaterThan(vanishing.token());
-                assertThat(vanished.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(vanished.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                         .as("the holder whose lock was on no replica is notified")
                         .isTrue();
             }
@@ -92,6 +92,6 @@ class RedisSentinelTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 }

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A release reaches a waiter by notification in all these situations; polling would take 200 s. */
 class RedisWakeupsTest {
     private static final Duration LONG_TTL = ofMinutes(10);
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static final Duration FAR_BELOW_ANY_POLLING = ofSeconds(60);
     private static RedisServer server;
 
@@ -75,7 +75,7 @@ class RedisWakeupsTest {
                 Candidacy candidacy =
                         backend.stand(name, LONG_TTL, () -> wake.get(0).countDown());
                 assertThat(get(candidacy.request())).isInstanceOf(Answer.Pending.class);
-                assertThat(wake.get(0).await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(wake.get(0).await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                         .as("woken when its channel is subscribed; from then on no wake-up is lost")
                         .isTrue();
                 CountDownLatch next = new CountDownLatch(1);
@@ -91,7 +91,7 @@ class RedisWakeupsTest {
             assertThat(left).as("not woken").hasSize(waiting.size() - 1);
             for (int i = 0; i < waiting.size(); i++) {
                 if (!left.contains(waiting.get(i).id())) {
-                    assertThat(woken.get(i).await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    assertThat(woken.get(i).await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                             .as("the request that was removed from the queue is woken")
                             .isTrue();
                     assertThat(get(waiting.get(i).request())).isInstanceOf(Answer.Granted.class);
@@ -112,7 +112,7 @@ class RedisWakeupsTest {
     }
 
     private static <T> T get(CompletionStage<T> answer) throws Exception {
-        return answer.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return answer.toCompletableFuture().get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** A thread that only tries is not queued in Redis, but its request is shared with the client's waiters. */
@@ -121,7 +121,7 @@ class RedisWakeupsTest {
         try (LockClient mine = connect(LONG_TTL);
                 LockClient other = connect(LONG_TTL)) {
             for (int i = 0; i < 10; i++) {
-                Hold held = mine.mutex("tries").acquire(PATIENCE);
+                Hold held = mine.mutex("tries").acquire(MAX_WAIT);
                 AtomicBoolean done = new AtomicBoolean();
                 FutureTask<Boolean> trying = new FutureTask<>(() -> {
                     while (!done.get()) {
@@ -146,7 +146,7 @@ class RedisWakeupsTest {
     void brokenSubscription_isRenewed_andWakesWaiters() throws Exception {
         try (LockClient mine = connect(LONG_TTL);
                 LockClient other = connect(LONG_TTL)) {
-            Hold held = mine.mutex("broken").acquire(PATIENCE);
+            Hold held = mine.mutex("broken").acquire(MAX_WAIT);
             CompletableFuture<Hold> waiting = waiter(other, "broken");
             server.command("CLIENT", "KILL", "TYPE", "PUBSUB");
             held.close();

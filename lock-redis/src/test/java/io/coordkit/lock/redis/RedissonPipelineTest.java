@@ -22,7 +22,7 @@ import org.redisson.config.Config;
 
 /** Calls through a Redisson client of the application share one connection of its pool. */
 class RedissonPipelineTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
     private static final int POOL = 10;
 
     private final RedisServer server = RedisServer.start();
@@ -36,7 +36,7 @@ class RedissonPipelineTest {
                 .setAddress(server.uri())
                 .setConnectionPoolSize(POOL)
                 .setConnectionMinimumIdleSize(POOL)
-                .setTimeout((int) PATIENCE.multipliedBy(3).toMillis());
+                .setTimeout((int) MAX_WAIT.multipliedBy(3).toMillis());
         return Redisson.create(config);
     }
 
@@ -74,7 +74,7 @@ class RedissonPipelineTest {
 
         Patiently.await(
                 "the application has all connections",
-                PATIENCE,
+                MAX_WAIT,
                 () -> server.info("blocked_clients").equals(Integer.toString(POOL)));
         end.complete(null);
     }
@@ -87,7 +87,7 @@ class RedissonPipelineTest {
         redisson.shutdown(0, 0, TimeUnit.SECONDS);
 
         assertThat(call)
-                .failsWithin(PATIENCE)
+                .failsWithin(MAX_WAIT)
                 .withThrowableThat()
                 .withCauseInstanceOf(BackendUnreachableException.class);
     }

@@ -29,7 +29,7 @@ import org.redisson.config.SingleServerConfig;
 /** Wake-ups through Redisson clients of the caller. Polling would take 200 s. */
 class RedissonWakeupsTest {
     private static final Duration LONG_TTL = ofMinutes(10);
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static final Duration FAR_BELOW_ANY_POLLING = ofSeconds(60);
     private static RedisServer server;
 
@@ -47,14 +47,14 @@ class RedissonWakeupsTest {
     void waitersOfDeadProcesses_doNotUseUpWakeUp() throws Exception {
         try (LockClient mine = connect(LONG_TTL);
                 LockClient other = connect(LONG_TTL)) {
-            Hold held = mine.mutex("dead").acquire(PATIENCE);
+            Hold held = mine.mutex("dead").acquire(MAX_WAIT);
             RedissonClient redisson = redisson(server, "");
             for (int i = 0; i < 20; i++) {
                 RedisLockBackend crashed = RedisLockBackend.over(RedissonConnection.using(redisson), () -> {}, false);
                 crashed.stand("dead", LONG_TTL, () -> {})
                         .request()
                         .toCompletableFuture()
-                        .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                        .get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             }
             redisson.shutdown();
             CompletableFuture<Hold> waiting = waiter(other, "dead");
@@ -68,7 +68,7 @@ class RedissonWakeupsTest {
         RedissonClient redisson = redisson(server, "app1:");
         try (LockClient mine = using(redisson);
                 LockClient other = using(redisson)) {
-            Hold held = mine.mutex("mapped").acquire(PATIENCE);
+            Hold held = mine.mutex("mapped").acquire(MAX_WAIT);
             assertThat(server.command("KEYS", "*:l:mapped"))
                     .isEqualTo("app1:" + RedisKeys.of("mapped").lock());
             CompletableFuture<Hold> waiting = waiter(other, "mapped");
@@ -90,7 +90,7 @@ class RedissonWakeupsTest {
         RedissonClient redisson = Redisson.create(config);
         try (LockClient mine = using(redisson);
                 LockClient other = using(redisson)) {
-            Hold held = mine.mutex("using").acquire(PATIENCE);
+            Hold held = mine.mutex("using").acquire(MAX_WAIT);
             CompletableFuture<Hold> waiting = waiter(other, "using");
             held.close();
             waiting.get(FAR_BELOW_ANY_POLLING.toMillis(), TimeUnit.MILLISECONDS).close();
@@ -109,7 +109,7 @@ class RedissonWakeupsTest {
                 LockClient other = using(redisson)) {
             for (int i = 0; i < 6; i++) {
                 String name = "using:" + i;
-                Hold held = mine.mutex(name).acquire(PATIENCE);
+                Hold held = mine.mutex(name).acquire(MAX_WAIT);
                 CompletableFuture<Hold> waiting = waiter(other, name);
                 held.close();
                 waiting.get(FAR_BELOW_ANY_POLLING.toMillis(), TimeUnit.MILLISECONDS)

@@ -21,7 +21,7 @@ import org.redisson.config.Config;
 /** Nodes that are reached through Redisson clients of the caller. */
 class RedissonNodesTest {
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofSeconds(20), ofSeconds(5));
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
 
     private static TestNodes nodes;
 
@@ -44,7 +44,7 @@ class RedissonNodesTest {
         try (LockClient locks = RedlockLocks.using(
                         clients, OPTIONS, LockOptions.DEFAULTS.withTtl(OPTIONS.maxTtl()), CoordObserver.NONE);
                 LockClient others = nodes.openClient();
-                Hold hold = locks.mutex("mine").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("mine").acquire(MAX_WAIT)) {
             assertThat(others.mutex("mine").tryAcquire()).isEmpty();
             hold.check();
         }

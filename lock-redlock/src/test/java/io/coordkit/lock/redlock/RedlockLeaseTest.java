@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class RedlockLeaseTest {
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofHours(1), ofSeconds(15));
     private static final Duration TTL = ofMinutes(2);
-    private static final Duration PATIENCE = ofSeconds(30);
+    private static final Duration MAX_WAIT = ofSeconds(30);
     private static final List<NodeCalls> NETWORKS = List.of(new NodeCalls(), new NodeCalls(), new NodeCalls());
 
     private static TestNodes nodes;
@@ -100,7 +100,7 @@ class RedlockLeaseTest {
         join(request.request());
         Patiently.await(
                 "the refusal of node 2",
-                PATIENCE,
+                MAX_WAIT,
                 () -> nodes.server(2)
                         .command("EXISTS", RedlockKeys.of(name).queue())
                         .equals("1"));
@@ -108,7 +108,7 @@ class RedlockLeaseTest {
         keepOnAll(ofHours(1));
         List<Callable<Object>> late = sent();
         join(request.abandon());
-        Patiently.await("the release", PATIENCE, () -> left().stream().allMatch(Duration::isNegative));
+        Patiently.await("the release", MAX_WAIT, () -> left().stream().allMatch(Duration::isNegative));
         deliver(late);
         assertThat(left()).allMatch(left -> left.compareTo(TTL) <= 0);
     }
@@ -138,7 +138,7 @@ class RedlockLeaseTest {
         keepOnAll(ofHours(1));
         NETWORKS.get(2).loseNext();
         join(request.abandon());
-        Patiently.await("the release", PATIENCE, () -> left().stream().allMatch(Duration::isNegative));
+        Patiently.await("the release", MAX_WAIT, () -> left().stream().allMatch(Duration::isNegative));
     }
 
     @Test
@@ -188,7 +188,7 @@ class RedlockLeaseTest {
     private void keepOnAll(Duration time) {
         assertThat(join(request.keepFor(time))).isEqualTo(new Renewal.Extended(time));
         Patiently.await(
-                "the lease on all nodes", PATIENCE, () -> left().stream().allMatch(left -> isAbout(left, time)));
+                "the lease on all nodes", MAX_WAIT, () -> left().stream().allMatch(left -> isAbout(left, time)));
     }
 
     private static boolean isAbout(Duration left, Duration lease) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Opening lock clients, and the configurations that are refused. */
 class RedlockLocksTest {
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofSeconds(20), ofSeconds(5));
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
 
     private static TestNodes nodes;
 
@@ -59,7 +59,7 @@ class RedlockLocksTest {
         properties.setProperty("coordkit.locks.node-timeout", "PT5S");
         properties.setProperty("coordkit.locks.require", "fenced, survives_node_loss");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(properties));
-                Hold hold = kit.locks().mutex("a").acquire(PATIENCE)) {
+                Hold hold = kit.locks().mutex("a").acquire(MAX_WAIT)) {
             assertThat(hold.remaining()).isBetween(ofSeconds(1), ofSeconds(20));
             assertThat(kit.locks().guarantees().has(LockGuarantee.FAIR)).isFalse();
             assertThat(kit.locks().guarantees().promised())
@@ -187,10 +187,10 @@ class RedlockLocksTest {
         try (TestNodes three = TestNodes.startReady(3, OPTIONS)) {
             three.server(1).kill9();
             try (LockClient locks = connect(three.uris());
-                    Hold hold = locks.mutex("a").acquire(PATIENCE)) {
+                    Hold hold = locks.mutex("a").acquire(MAX_WAIT)) {
                 three.server(1).restart();
                 three.declareReady(1);
-                Patiently.await("the vote of the late node", PATIENCE, () -> three.voteOf(1, "a") != null);
+                Patiently.await("the vote of the late node", MAX_WAIT, () -> three.voteOf(1, "a") != null);
                 hold.check();
             }
         }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The connections to all nodes become useless, and the client opens new ones. */
 class RedlockReconnectTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     @Test
     void newPassword_isReadFromItsFile(@TempDir Path folder) throws Exception {
@@ -36,7 +36,7 @@ class RedlockReconnectTest {
             setPassword(nodes, "second");
             Patiently.await(
                     "a login is refused",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> nodes.get(0).command("ACL", "LOG").contains("locks"));
             Files.writeString(file, "second");
 
@@ -71,7 +71,7 @@ class RedlockReconnectTest {
     }
 
     private static long token(LockClient locks) throws InterruptedException {
-        try (Hold hold = locks.mutex("a").acquire(PATIENCE)) {
+        try (Hold hold = locks.mutex("a").acquire(MAX_WAIT)) {
             return hold.token();
         }
     }

@@ -22,7 +22,7 @@ class RedlockRenewalTest {
     /** The TTL is longer than a busy machine may delay a renewal. */
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofSeconds(18), ofSeconds(4));
 
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
     private static final String NAME = "sku:4711";
     private static final String ANOTHERS = "another:1 1";
 
@@ -50,7 +50,7 @@ class RedlockRenewalTest {
         for (int node : List.of(3, 4)) {
             nodes.server(node).command("SET", key, ANOTHERS);
         }
-        Hold hold = client.mutex(NAME).acquire(PATIENCE);
+        Hold hold = client.mutex(NAME).acquire(MAX_WAIT);
         assertThat(List.of(3, 4)).allMatch(node -> ANOTHERS.equals(nodes.voteOf(node, NAME)));
         for (int node : List.of(3, 4)) {
             nodes.server(node).command("DEL", key);
@@ -64,7 +64,7 @@ class RedlockRenewalTest {
         String vote = nodes.voteOf(0, NAME);
         Patiently.await(
                 "the votes of the others",
-                PATIENCE,
+                MAX_WAIT,
                 () -> nodes.voteOf(3, NAME) != null && nodes.voteOf(4, NAME) != null);
         assertThat(List.of(nodes.voteOf(3, NAME), nodes.voteOf(4, NAME))).containsOnly(vote);
         nodes.kill(0);
@@ -74,7 +74,7 @@ class RedlockRenewalTest {
         hold.close();
         Patiently.await(
                 "the votes are released",
-                PATIENCE,
+                MAX_WAIT,
                 () -> List.of(2, 3, 4).stream().allMatch(node -> nodes.voteOf(node, NAME) == null));
     }
 
@@ -85,7 +85,7 @@ class RedlockRenewalTest {
         Patiently.awaitRenewal(hold);
         String vote = nodes.voteOf(1, NAME);
         assertThat(vote).isNotNull();
-        Patiently.await("the vote of node 3", PATIENCE, () -> Objects.equals(nodes.voteOf(3, NAME), vote));
+        Patiently.await("the vote of node 3", MAX_WAIT, () -> Objects.equals(nodes.voteOf(3, NAME), vote));
     }
 
     @Test
@@ -94,9 +94,9 @@ class RedlockRenewalTest {
         CountDownLatch lost = new CountDownLatch(1);
         hold.onLost(lost::countDown);
         Patiently.await(
-                "the votes of all", PATIENCE, () -> nodes.voteOf(3, NAME) != null && nodes.voteOf(4, NAME) != null);
+                "the votes of all", MAX_WAIT, () -> nodes.voteOf(3, NAME) != null && nodes.voteOf(4, NAME) != null);
         nodes.loseLock(NAME);
-        assertThat(lost.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(lost.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         assertThatThrownBy(hold::check).isInstanceOf(LockLostException.class);
     }
 }

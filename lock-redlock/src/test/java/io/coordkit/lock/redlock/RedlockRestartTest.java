@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RedlockRestartTest {
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofSeconds(6), ofMillis(1500));
     private static final Duration TTL = OPTIONS.maxTtl();
-    private static final Duration PATIENCE = ofSeconds(100);
+    private static final Duration MAX_WAIT = ofSeconds(100);
 
     private static TestNodes nodes;
     private static LockClient client;
@@ -43,7 +43,7 @@ class RedlockRestartTest {
                 .hasMessageContaining("fewer than 3 of 5 nodes can vote")
                 .hasMessageContaining("does not vote for another PT")
                 .satisfies(refusal -> System.out.println("New nodes: " + refusal.getMessage()));
-        client.mutex("first").acquire(PATIENCE).close();
+        client.mutex("first").acquire(MAX_WAIT).close();
         Duration took = ofNanos(System.nanoTime() - startedAt);
         System.out.println("New nodes voted after " + took.toMillis() + " ms with a max TTL of " + TTL);
         assertThat(took).isGreaterThan(nodes.delay());
@@ -55,7 +55,7 @@ class RedlockRestartTest {
     /** The nodes begin to wait when they are first asked to vote, however long it took to connect to them. */
     private static @Nullable Throwable refusalOfNewNodes() {
         AtomicReference<Throwable> refusal = new AtomicReference<>();
-        Patiently.await("the nodes answer in time", PATIENCE, () -> {
+        Patiently.await("the nodes answer in time", MAX_WAIT, () -> {
             for (int i = 0; i < 5; i++) {
                 nodes.server(i).command("DEL", RedlockKeys.MARKER);
             }
@@ -76,7 +76,7 @@ class RedlockRestartTest {
     private static void awaitReady(int node) {
         RedlockKeys keys = RedlockKeys.of("probe:" + node);
         try (RedlockLockBackend probe = nodes.openBackend()) {
-            Patiently.await("node " + node + " votes", PATIENCE, () -> {
+            Patiently.await("node " + node + " votes", MAX_WAIT, () -> {
                 NodeAnswer answer = vote(probe, node, keys, "probe:1");
                 return answer instanceof NodeAnswer.Voted || answer instanceof NodeAnswer.TooLow;
             });
@@ -102,7 +102,7 @@ class RedlockRestartTest {
     private static void assertForgottenVoteIsWaitedOut(String name, Runnable forget) throws Exception {
         try (RedlockLockBackend a = nodes.openBackend();
                 LockClient b = nodes.openClient()) {
-            b.mutex("warm").acquire(PATIENCE).close();
+            b.mutex("warm").acquire(MAX_WAIT).close();
             RedlockKeys keys = RedlockKeys.of(name);
             long value = a.proposal();
             long sentAt = System.nanoTime();
@@ -110,12 +110,12 @@ class RedlockRestartTest {
                 int node = i;
                 Patiently.await(
                         "the vote of node " + node,
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> vote(a, node, keys, "a:1", value) instanceof NodeAnswer.Voted);
             }
             forget.run();
-            CompletableFuture<Hold> asking = b.mutex(name).acquireAsync(PATIENCE);
-            try (Hold hold = asking.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            CompletableFuture<Hold> asking = b.mutex(name).acquireAsync(MAX_WAIT);
+            try (Hold hold = asking.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 Duration took = ofNanos(System.nanoTime() - sentAt);
                 System.out.println(name + ": B got the lock " + took.toMillis() + " ms after A, with a TTL of " + TTL);
                 assertThat(took).as("A may hold the lock until then").isGreaterThanOrEqualTo(TTL);
@@ -139,13 +139,13 @@ class RedlockRestartTest {
     @Test
     void tokens_riseAfterAllNodesLoseTheirData() throws Exception {
         long before;
-        try (Hold hold = client.mutex("sku").acquire(PATIENCE)) {
+        try (Hold hold = client.mutex("sku").acquire(MAX_WAIT)) {
             before = hold.token();
         }
         for (int i = 0; i < 5; i++) {
             nodes.server(i).restart();
         }
-        try (Hold hold = client.mutex("sku").acquire(PATIENCE)) {
+        try (Hold hold = client.mutex("sku").acquire(MAX_WAIT)) {
             assertThat(hold.token()).isGreaterThan(before);
         }
         for (int i = 0; i < 5; i++) {
@@ -158,13 +158,13 @@ class RedlockRestartTest {
         try (TestNodes three = TestNodes.startReady(3, OPTIONS);
                 LockClient holder = three.openClient();
                 LockClient other = three.openClient();
-                Hold hold = holder.mutex("sku").acquire(PATIENCE)) {
-            Patiently.await("the vote of node 0", PATIENCE, () -> three.voteOf(0, "sku") != null);
+                Hold hold = holder.mutex("sku").acquire(MAX_WAIT)) {
+            Patiently.await("the vote of node 0", MAX_WAIT, () -> three.voteOf(0, "sku") != null);
             String vote = String.valueOf(three.voteOf(0, "sku"));
             for (int i = 0; i < 3; i++) {
                 int node = i;
                 three.server(i).restart();
-                Patiently.await("node " + i + " votes again", PATIENCE, () -> vote.equals(three.voteOf(node, "sku")));
+                Patiently.await("node " + i + " votes again", MAX_WAIT, () -> vote.equals(three.voteOf(node, "sku")));
                 hold.check();
             }
             Optional<Hold> another = other.mutex("sku").tryAcquire(ofSeconds(5));
@@ -181,12 +181,12 @@ class RedlockRestartTest {
                         .declareReady();
                 RedlockLockBackend backend = three.openBackend()) {
             RedlockKeys keys = RedlockKeys.of("kept");
-            Patiently.await("a vote", PATIENCE, () -> vote(backend, 0, keys, "a:1") instanceof NodeAnswer.Voted);
+            Patiently.await("a vote", MAX_WAIT, () -> vote(backend, 0, keys, "a:1") instanceof NodeAnswer.Voted);
             three.server(0).restart();
             assertThat(three.server(0).command("EXISTS", RedlockKeys.MARKER)).isEqualTo("1");
             Patiently.await(
                     "the node answers",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> vote(backend, 0, keys, "a:1") instanceof NodeAnswer.Absent absent
                             && absent.why().contains("does not vote for another PT"));
         }

@@ -31,7 +31,7 @@ class RedlockVoteTest {
     /** The node timeout is so long that a test fails if a call waits for it. */
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofSeconds(60), ofSeconds(15));
 
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static final Duration FAR_BELOW_THE_NODE_TIMEOUT = ofSeconds(5);
 
     private static TestNodes nodes;
@@ -54,7 +54,7 @@ class RedlockVoteTest {
     }
 
     private static List<Object> answer(CompletableFuture<List<Object>> call) throws Exception {
-        return call.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return call.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Test
@@ -111,11 +111,11 @@ class RedlockVoteTest {
     @Test
     void keys_haveLayoutVersion1() throws Exception {
         try (LockClient locks = nodes.openClient();
-                Hold hold = locks.mutex("sku:4711").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("sku:4711").acquire(MAX_WAIT)) {
             long value = hold.token() >> 10;
             for (int i = 0; i < 3; i++) {
                 int node = i;
-                Patiently.await("the vote of node " + i, PATIENCE, () -> nodes.voteOf(node, "sku:4711") != null);
+                Patiently.await("the vote of node " + i, MAX_WAIT, () -> nodes.voteOf(node, "sku:4711") != null);
                 assertThat(nodes.server(i).command("GET", "ckr:59:l:sku:4711"))
                         .matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1 " + value);
                 assertThat(nodes.server(i).command("GET", "ckr:59:h")).isEqualTo(Long.toString(value));
@@ -138,7 +138,7 @@ class RedlockVoteTest {
             assertThat(calls(five, 4)).isEqualTo(before + 2 * pairs);
             long start = System.nanoTime();
             for (int i = 0; i < pairs; i++) {
-                client.mutex("free:" + i).acquire(PATIENCE).close();
+                client.mutex("free:" + i).acquire(MAX_WAIT).close();
             }
             long micros = (System.nanoTime() - start) / 1000 / pairs;
             System.out.println("Five nodes: " + micros + " us for an acquire and a release, uncontended");
@@ -149,10 +149,10 @@ class RedlockVoteTest {
 
     /** Waits for the last node in between. A vote that arrives after the release would need its own release. */
     private static void acquireAndRelease(LockClient client, TestNodes five, String name) throws InterruptedException {
-        Hold hold = client.mutex(name).acquire(PATIENCE);
-        Patiently.await("the vote of the last node", PATIENCE, () -> five.voteOf(4, name) != null);
+        Hold hold = client.mutex(name).acquire(MAX_WAIT);
+        Patiently.await("the vote of the last node", MAX_WAIT, () -> five.voteOf(4, name) != null);
         hold.close();
-        Patiently.await("the release of the last node", PATIENCE, () -> five.voteOf(4, name) == null);
+        Patiently.await("the release of the last node", MAX_WAIT, () -> five.voteOf(4, name) == null);
     }
 
     /** The number of scripts that the node has run by digest. */
@@ -169,7 +169,7 @@ class RedlockVoteTest {
             long before = 0;
             for (int round = 0; round < 5; round++) {
                 for (LockClient client : List.of(right, ahead, behind)) {
-                    try (Hold hold = client.mutex("clocks").acquire(PATIENCE)) {
+                    try (Hold hold = client.mutex("clocks").acquire(MAX_WAIT)) {
                         assertThat(hold.token()).isGreaterThan(before);
                         before = hold.token();
                     }
@@ -202,8 +202,8 @@ class RedlockVoteTest {
         TestNodes three = TestNodes.startReady(3, OPTIONS);
         try (LockClient mine = three.openClient();
                 LockClient other = three.openClient()) {
-            mine.mutex("warm").acquire(PATIENCE).close();
-            other.mutex("warm").acquire(PATIENCE).close();
+            mine.mutex("warm").acquire(MAX_WAIT).close();
+            other.mutex("warm").acquire(MAX_WAIT).close();
             three.pause(1);
             long start = System.nanoTime();
             takeTurns(mine, other);
@@ -211,33 +211,33 @@ class RedlockVoteTest {
                     + Duration.ofNanos(System.nanoTime() - start).toMillis() + " ms");
             TooLate.check(start + FAR_BELOW_THE_NODE_TIMEOUT.toNanos(), "both turns, without the hanging node");
             three.resume(1);
-            Patiently.await("the late votes are released", PATIENCE, () -> three.voteOf(1, "a") == null);
+            Patiently.await("the late votes are released", MAX_WAIT, () -> three.voteOf(1, "a") == null);
         } finally {
             three.close();
         }
     }
 
     private static void takeTurns(LockClient mine, LockClient other) throws InterruptedException {
-        Hold hold = mine.mutex("a").acquire(PATIENCE);
+        Hold hold = mine.mutex("a").acquire(MAX_WAIT);
         assertThat(other.mutex("a").tryAcquire()).as("busy").isEmpty();
         hold.close();
-        other.mutex("a").acquire(PATIENCE).close();
+        other.mutex("a").acquire(MAX_WAIT).close();
     }
 
     @Test
     void closingClient_releasesVoteOfLateNode() throws Exception {
         try (TestNodes three = TestNodes.startReady(3, OPTIONS)) {
             LockClient client = three.openClient();
-            client.mutex("warm").acquire(PATIENCE).close();
+            client.mutex("warm").acquire(MAX_WAIT).close();
             three.pause(1);
-            client.mutex("a").acquire(PATIENCE).close(); // the majority has voted and released
+            client.mutex("a").acquire(MAX_WAIT).close(); // the majority has voted and released
             CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
             closing.copy()
                     .completeOnTimeout(null, 500, TimeUnit.MILLISECONDS) // enough to close without waiting for the node
                     .join();
             three.resume(1);
-            closing.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-            Patiently.await("the late vote is released", PATIENCE, () -> three.voteOf(1, "a") == null);
+            closing.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            Patiently.await("the late vote is released", MAX_WAIT, () -> three.voteOf(1, "a") == null);
         }
     }
 
@@ -248,7 +248,7 @@ class RedlockVoteTest {
         try (LockClient client = three.openClient()) {
             List<Hold> holds = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
-                holds.add(client.mutex("many:" + i).acquire(PATIENCE));
+                holds.add(client.mutex("many:" + i).acquire(MAX_WAIT));
             }
             three.pause(2);
             List<Long> deadlines = holds.stream().map(RedlockVoteTest::deadline).toList();
@@ -275,13 +275,13 @@ class RedlockVoteTest {
         try (LockClient mine = three.openClient();
                 LockClient other = three.openClient()) {
             for (int i = 0; i < 300; i++) {
-                try (Hold hold = mine.mutex("order:" + i).acquire(PATIENCE)) {
+                try (Hold hold = mine.mutex("order:" + i).acquire(MAX_WAIT)) {
                     assertThat(other.mutex(hold.name()).tryAcquire()).isEmpty();
                 }
             }
             for (int i = 0; i < 3; i++) {
                 int node = i;
-                Patiently.await("only marks on node " + i, PATIENCE, () -> onlyMarks(three, node));
+                Patiently.await("only marks on node " + i, MAX_WAIT, () -> onlyMarks(three, node));
             }
         } finally {
             three.close();
@@ -299,9 +299,9 @@ class RedlockVoteTest {
         answer(backend.nodes().get(0).vote(keys, "x:1", 1, "60000"));
         answer(backend.nodes().get(1).vote(keys, "y:1", 2, "60000"));
         try (LockClient client = nodes.openClient()) {
-            CompletableFuture<Hold> waiting = client.mutex("split").acquireAsync(PATIENCE);
+            CompletableFuture<Hold> waiting = client.mutex("split").acquireAsync(MAX_WAIT);
             answer(backend.nodes().get(1).withdraw(keys, "y:1 2")); // a withdrawal wakes no waiter
-            waiting.get(PATIENCE.toMillis() / 4, TimeUnit.MILLISECONDS).close();
+            waiting.get(MAX_WAIT.toMillis() / 4, TimeUnit.MILLISECONDS).close();
         }
         assertThat(nodes.voteOf(0, "split")).isEqualTo("x:1 1");
         answer(backend.nodes().get(0).abandon(keys, "x:1"));

@@ -13,7 +13,7 @@ import org.apache.zookeeper.KeeperException;
 
 /** Reads and deletes the nodes of locks directly. */
 final class Nodes {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private Nodes() {}
 
@@ -28,7 +28,7 @@ final class Nodes {
                 .build();
         curator.start();
         try {
-            if (!curator.blockUntilConnected((int) PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!curator.blockUntilConnected((int) MAX_WAIT.toSeconds(), TimeUnit.SECONDS)) {
                 curator.close();
                 throw new TooLate("There is no session on " + servers, null);
             }
@@ -75,7 +75,7 @@ final class Nodes {
 
     /** Waits until the condition is true. */
     static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + MAX_WAIT.toNanos();
         while (!condition.getAsBoolean()) {
             TooLate.check(deadline, what);
             TimeUnit.MILLISECONDS.sleep(20);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Applications that share a ZooKeeper through key prefixes and accounts, and passwords that change. */
 class ZooKeeperAccountsTest {
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
     private static ZooKeeperServer server;
     private static CuratorFramework operator;
 
@@ -40,7 +40,7 @@ class ZooKeeperAccountsTest {
     static void start() throws Exception {
         server = ZooKeeperServer.start(
                 "DigestAuthenticationProvider.superDigest=" + DigestAuthenticationProvider.generateDigest("root:root"));
-        operator = Nodes.curator(server.address(), PATIENCE);
+        operator = Nodes.curator(server.address(), MAX_WAIT);
         operator.getZookeeperClient().getZooKeeper().addAuthInfo("digest", "root:root".getBytes(UTF_8));
     }
 
@@ -57,15 +57,15 @@ class ZooKeeperAccountsTest {
         try (LockClient shop = open(server.address() + "/space", Map.of("key-prefix", "apps/shop"));
                 LockClient sameShop = Locks.open("app:zookeeper", own, CoordObserver.NONE);
                 LockClient plain = open(server.address() + "/space", Map.of())) {
-            shop.mutex("a").acquire(PATIENCE);
-            shop.readWrite("b").write().acquire(PATIENCE);
+            shop.mutex("a").acquire(MAX_WAIT);
+            shop.readWrite("b").write().acquire(MAX_WAIT);
             assertThat(Nodes.children(operator, "/space/apps/shop/coordkit"))
                     .containsExactlyInAnyOrder("lock-v1", "rw-v1");
             assertThat(sameShop.mutex("a").tryAcquire()).isEmpty();
             assertThat(sameShop.admin().list("", 10)).containsExactly("a");
             assertThat(sameShop.admin().writers().inspect("b")).isPresent();
             assertThat(plain.admin().list("", 10)).isEmpty();
-            plain.mutex("a").acquire(PATIENCE).close();
+            plain.mutex("a").acquire(MAX_WAIT).close();
         }
     }
 
@@ -77,10 +77,10 @@ class ZooKeeperAccountsTest {
         operator.create().withACL(only("shop:secret")).forPath("/strict/shop");
         Map<String, String> settings = Map.of("key-prefix", "strict/shop", "user", "shop", "password", "secret");
         try (LockClient locks = open(server.address(), settings)) {
-            locks.mutex("a").withLease(PATIENCE).acquire(PATIENCE).close();
+            locks.mutex("a").withLease(MAX_WAIT).acquire(MAX_WAIT).close();
         }
         try (LockClient locks = open("shop:secret@" + server.address() + "/strict", Map.of("key-prefix", "shop"))) {
-            locks.mutex("a").acquire(PATIENCE).close();
+            locks.mutex("a").acquire(MAX_WAIT).close();
         }
         assertThatThrownBy(() -> open(server.address(), Map.of("password", "secret")))
                 .isInstanceOf(ConfigurationException.class)
@@ -95,7 +95,7 @@ class ZooKeeperAccountsTest {
         try (LossyProxy proxy = LossyProxy.to(server.address());
                 LockClient rotating = open("shop@" + proxy.address() + "/first", Map.of("password-file", "" + file));
                 LockClient late = open("shop:old@" + server.address() + "/first", Map.of())) {
-            Hold held = rotating.mutex("held").acquire(PATIENCE);
+            Hold held = rotating.mutex("held").acquire(MAX_WAIT);
             assertThatThrownBy(() -> open("shop:new@" + server.address() + "/first", Map.of()))
                     .isInstanceOf(ConfigurationException.class);
             Files.writeString(file, "new\n");
@@ -105,7 +105,7 @@ class ZooKeeperAccountsTest {
             Nodes.await("the new password is admitted", () -> rights(node).contains(admitted));
             assertThat(rights("/first")).contains(admitted);
             proxy.resetConnections();
-            rotating.mutex("later").acquire(PATIENCE);
+            rotating.mutex("later").acquire(MAX_WAIT);
             try (LockClient restarted = open("shop:new@" + server.address() + "/first", Map.of())) {
                 for (LockClient other : List.of(late, restarted)) {
                     assertThat(other.mutex("held").tryAcquire()).isEmpty();
@@ -113,7 +113,7 @@ class ZooKeeperAccountsTest {
                 }
                 held.check();
                 held.close();
-                restarted.mutex("held").acquire(PATIENCE).close();
+                restarted.mutex("held").acquire(MAX_WAIT).close();
             }
         }
     }
@@ -124,11 +124,11 @@ class ZooKeeperAccountsTest {
         Path file = Files.writeString(folder.resolve("password"), "old");
         String top = "/second" + ZooKeeperPaths.TOP;
         try (LockClient locks = open("shop@" + server.address() + "/second", Map.of("password-file", "" + file))) {
-            locks.mutex("held").acquire(PATIENCE);
+            locks.mutex("held").acquire(MAX_WAIT);
             operator.setACL().withACL(only("shop:new")).forPath(top);
             assertThatThrownBy(() -> locks.admin().list("", 1)).hasMessageContaining("NoAuth");
             Files.writeString(file, "new");
-            locks.mutex("later").acquire(PATIENCE).close();
+            locks.mutex("later").acquire(MAX_WAIT).close();
             assertThat(rights(top)).isEqualTo(only("shop:new"));
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Three servers, of which one or two are killed. */
 class ZooKeeperEnsembleTest {
     private static final Duration TTL = ofSeconds(36);
-    private static final Duration PATIENCE = ofMinutes(2);
+    private static final Duration MAX_WAIT = ofMinutes(2);
 
     private List<ZooKeeperServer> servers;
     private LockClient client;
@@ -42,16 +42,16 @@ class ZooKeeperEnsembleTest {
     void hold_survivesDeathOfLeader_andTokensRise() throws Exception {
         try (LockClient other = ZooKeeperLocks.connect(
                 "zk://" + ZooKeeperServer.addresses(servers), LockOptions.DEFAULTS.withTtl(TTL), CoordObserver.NONE)) {
-            Hold held = client.mutex("sku").acquire(PATIENCE);
+            Hold held = client.mutex("sku").acquire(MAX_WAIT);
             leader().kill9();
             long token;
-            try (Hold unrelated = client.mutex("other").acquire(PATIENCE)) {
+            try (Hold unrelated = client.mutex("other").acquire(MAX_WAIT)) {
                 token = unrelated.token();
             }
             assertThat(token).isGreaterThan(held.token());
             held.check();
             held.close();
-            try (Hold next = other.mutex("sku").acquire(PATIENCE)) {
+            try (Hold next = other.mutex("sku").acquire(MAX_WAIT)) {
                 assertThat(next.token()).isGreaterThan(held.token());
             }
         }
@@ -59,13 +59,13 @@ class ZooKeeperEnsembleTest {
 
     @Test
     void minority_grantsNothing() throws Exception {
-        client.mutex("sku").acquire(PATIENCE).close();
+        client.mutex("sku").acquire(MAX_WAIT).close();
         servers.get(0).kill9();
         servers.get(1).kill9();
         assertThatThrownBy(() -> client.mutex("sku").acquire(ofSeconds(5)))
                 .isInstanceOf(LockUnreachableException.class);
         servers.get(0).restart();
-        client.mutex("sku").acquire(PATIENCE).close();
+        client.mutex("sku").acquire(MAX_WAIT).close();
     }
 
     private ZooKeeperServer leader() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class ZooKeeperLocksTest {
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     /** The number of locks with names of 1,000 bytes. */
     private static final int MANY = 1_100;
 
@@ -55,7 +55,7 @@ class ZooKeeperLocksTest {
     @Test
     void callersCurator_isUsedAndLeftOpenWithoutNodes() throws Exception {
         LockClient locks = ZooKeeperLocks.using(admin);
-        locks.mutex("mine").acquire(PATIENCE);
+        locks.mutex("mine").acquire(MAX_WAIT);
         assertThat(Nodes.queue(admin, "mine")).hasSize(1);
         locks.close();
         Nodes.await("the node is gone", () -> Nodes.queue(admin, "mine").isEmpty());
@@ -67,14 +67,14 @@ class ZooKeeperLocksTest {
     void longListOfLocks_keepsSession() throws Exception {
         String longName = "x".repeat(1_000);
         try (LockClient locks = ZooKeeperLocks.connect(uri());
-                Hold hold = locks.mutex("listed").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("listed").acquire(MAX_WAIT)) {
             CountDownLatch created = new CountDownLatch(MANY);
             for (int i = 0; i < MANY; i++) {
                 admin.create()
                         .inBackground((client, event) -> created.countDown())
                         .forPath(ZooKeeperPaths.TOP + "/" + longName + i);
             }
-            assertThat(created.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(created.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(locks.admin().list("", 10)).containsExactly("listed");
             assertThat(Nodes.queue(admin, "listed")).hasSize(1);
             hold.check();
@@ -88,7 +88,7 @@ class ZooKeeperLocksTest {
     @Test
     void mutexNodes_haveLayoutVersion1() throws Exception {
         try (LockClient locks = ZooKeeperLocks.connect(uri());
-                Hold hold = locks.mutex("sku:47/11 \u00e9.%_-z").acquire(PATIENCE)) {
+                Hold hold = locks.mutex("sku:47/11 \u00e9.%_-z").acquire(MAX_WAIT)) {
             String queue = "/coordkit/lock-v1/sku:47%2F11%20%C3%A9%2E%25_-z";
             String node = Nodes.children(admin, queue).get(0);
             assertThat(node).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}-1_0000000000");
@@ -102,7 +102,7 @@ class ZooKeeperLocksTest {
     @Test
     void readWriteNodes_haveLayoutVersion1() throws Exception {
         try (LockClient locks = ZooKeeperLocks.connect(uri());
-                Hold hold = locks.readWrite("sku:4711").write().acquire(PATIENCE)) {
+                Hold hold = locks.readWrite("sku:4711").write().acquire(MAX_WAIT)) {
             String queue = "/coordkit/rw-v1/sku:4711";
             String node = Nodes.children(admin, queue).get(0);
             assertThat(node).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}-1-w_0000000000");
@@ -118,14 +118,14 @@ class ZooKeeperLocksTest {
         try (LockClient locks = ZooKeeperLocks.connect(uri() + "/a/chroot");
                 LockClient others = ZooKeeperLocks.connect(uri() + "/a/chroot")) {
             for (int i = 0; i < 200; i++) {
-                try (Hold hold = locks.mutex("order:" + i).acquire(PATIENCE)) {
+                try (Hold hold = locks.mutex("order:" + i).acquire(MAX_WAIT)) {
                     assertThat(others.mutex(hold.name()).tryAcquire()).isEmpty();
                 }
             }
             Nodes.await(
                     "the queues are gone",
                     () -> Nodes.children(admin, "/a/chroot/coordkit/lock-v1").isEmpty());
-            locks.mutex("order:0").acquire(PATIENCE).close();
+            locks.mutex("order:0").acquire(MAX_WAIT).close();
         }
     }
 
@@ -133,7 +133,7 @@ class ZooKeeperLocksTest {
     void attemptsAtHeldLock_leaveOneWatchAndNoNode() throws Exception {
         try (LockClient locks = ZooKeeperLocks.connect(uri());
                 LockClient others = ZooKeeperLocks.connect(uri());
-                Hold held = locks.mutex("popular").acquire(PATIENCE)) {
+                Hold held = locks.mutex("popular").acquire(MAX_WAIT)) {
             for (int i = 0; i < 300; i++) {
                 assertThat(others.mutex(held.name()).tryAcquire()).isEmpty();
             }
@@ -150,7 +150,7 @@ class ZooKeeperLocksTest {
         try (LockClient locks = ZooKeeperLocks.connect(uri())) {
             for (String name : new String[] {"daily:1", "daily:2"}) {
                 try (LockClient job = ZooKeeperLocks.connect(uri())) {
-                    job.mutex(name).withLease(ofSeconds(1), ofSeconds(100)).acquire(PATIENCE);
+                    job.mutex(name).withLease(ofSeconds(1), ofSeconds(100)).acquire(MAX_WAIT);
                 }
             }
             Nodes.await(
@@ -178,7 +178,7 @@ class ZooKeeperLocksTest {
         try (LockClient locks = ZooKeeperLocks.connect(uri(), LockOptions.DEFAULTS, events::add)) {
             Hold hold = locks.mutex("forced")
                     .withLease(Duration.ofMinutes(1), Duration.ofHours(1))
-                    .acquire(PATIENCE);
+                    .acquire(MAX_WAIT);
             locks.admin().forceReleaseImmediately("forced", "test");
             hold.close();
         }
@@ -190,17 +190,17 @@ class ZooKeeperLocksTest {
         try (LockClient first = ZooKeeperLocks.connect(uri());
                 LockClient second = ZooKeeperLocks.connect(uri());
                 LockClient third = ZooKeeperLocks.connect(uri())) {
-            Hold held = first.mutex("line").acquire(PATIENCE);
-            CompletableFuture<Hold> next = second.mutex("line").acquireAsync(PATIENCE);
+            Hold held = first.mutex("line").acquire(MAX_WAIT);
+            CompletableFuture<Hold> next = second.mutex("line").acquireAsync(MAX_WAIT);
             Nodes.await("the second waits", () -> Nodes.queue(admin, "line").size() == 2);
-            CompletableFuture<Hold> last = third.mutex("line").acquireAsync(PATIENCE);
+            CompletableFuture<Hold> last = third.mutex("line").acquireAsync(MAX_WAIT);
             Nodes.await("the third waits", () -> Nodes.queue(admin, "line").size() == 3);
             held.close();
-            Hold now = next.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            Hold now = next.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(now.token()).isGreaterThan(held.token());
             assertThat(last).isNotDone();
             now.close();
-            Hold then = last.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            Hold then = last.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(then.token()).isGreaterThan(now.token());
             then.close();
         }
@@ -214,7 +214,7 @@ class ZooKeeperLocksTest {
         properties.setProperty("coordkit.locks.ttl", "PT25S");
         properties.setProperty("coordkit.locks.require", "fenced, survives_node_loss");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(properties));
-                Hold hold = kit.locks().mutex("a").acquire(PATIENCE)) {
+                Hold hold = kit.locks().mutex("a").acquire(MAX_WAIT)) {
             // Two thirds of the session timeout, which equals the TTL.
             assertThat(hold.remaining()).isBetween(ofSeconds(1), ofMillis(16_667));
             assertThat(kit.locks().guarantees().has(LockGuarantee.FAIR)).isTrue();

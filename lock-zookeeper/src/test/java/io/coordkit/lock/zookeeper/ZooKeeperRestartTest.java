@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The effect on locks when the only server is killed, restarted or paused. */
 class ZooKeeperRestartTest {
     private static final Duration TTL = ofSeconds(3);
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
 
     private ZooKeeperServer server;
     private LockClient client;
@@ -51,7 +51,7 @@ class ZooKeeperRestartTest {
         long before = 0;
         for (int restart = 0; restart < 2; restart++) {
             for (int i = 0; i < 50; i++) {
-                try (Hold hold = client.mutex("sku").acquire(PATIENCE)) {
+                try (Hold hold = client.mutex("sku").acquire(MAX_WAIT)) {
                     assertThat(hold.token()).isGreaterThan(before);
                     before = hold.token();
                 }
@@ -59,7 +59,7 @@ class ZooKeeperRestartTest {
             server.kill9();
             server.restart();
         }
-        try (Hold hold = client.mutex("sku").acquire(PATIENCE)) {
+        try (Hold hold = client.mutex("sku").acquire(MAX_WAIT)) {
             assertThat(hold.token()).isGreaterThan(before);
         }
     }
@@ -67,13 +67,13 @@ class ZooKeeperRestartTest {
     @Test
     void waiter_getsLockAfterRestart() throws Exception {
         try (LockClient other = connect()) {
-            Hold held = client.mutex("sku").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(PATIENCE);
+            Hold held = client.mutex("sku").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = other.mutex("sku").acquireAsync(MAX_WAIT);
             assertThat(Patiently.tryAcquire(other.mutex("sku"), ofMillis(200))).isEmpty();
             server.kill9();
             server.restart();
             held.close();
-            try (Hold next = waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            try (Hold next = waiting.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(next.token()).isGreaterThan(held.token());
             }
         }
@@ -81,18 +81,18 @@ class ZooKeeperRestartTest {
 
     @Test
     void holdForgottenByServer_isReportedLost() throws Exception {
-        Hold held = client.mutex("sku").acquire(PATIENCE);
+        Hold held = client.mutex("sku").acquire(MAX_WAIT);
         CountDownLatch lost = new CountDownLatch(1);
         held.onLost(lost::countDown);
         server.restartEmpty();
-        assertThat(lost.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(lost.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
         assertThat(held.isHeld()).isFalse();
-        client.mutex("sku").acquire(PATIENCE).close();
+        client.mutex("sku").acquire(MAX_WAIT).close();
     }
 
     @Test
     void deadServer_isUnreachable_andItsHoldsEndAtTheirDeadline() throws Exception {
-        Hold held = client.mutex("sku").acquire(PATIENCE);
+        Hold held = client.mutex("sku").acquire(MAX_WAIT);
         CompletableFuture<Long> lostAt = new CompletableFuture<>();
         long deadline = System.nanoTime() + held.remaining().toNanos();
         held.onLost(() -> lostAt.complete(System.nanoTime()));
@@ -100,31 +100,31 @@ class ZooKeeperRestartTest {
         assertThatThrownBy(() -> client.mutex("other").tryAcquire())
                 .isInstanceOf(LockUnreachableException.class)
                 .hasMessageContaining("other");
-        Duration early = Duration.ofNanos(deadline - lostAt.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+        Duration early = Duration.ofNanos(deadline - lostAt.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
         assertThat(early).as("how long before its deadline it was lost").isLessThan(Duration.ofMillis(1));
         server.restart();
-        client.mutex("other").acquire(PATIENCE).close();
+        client.mutex("other").acquire(MAX_WAIT).close();
     }
 
     @Test
     void holdsOfPausedServer_areLostWithinTtl() throws Exception {
-        Hold held = client.mutex("sku").acquire(PATIENCE);
+        Hold held = client.mutex("sku").acquire(MAX_WAIT);
         CompletableFuture<Long> lostAt = new CompletableFuture<>();
         held.onLost(() -> lostAt.complete(System.nanoTime()));
         long silentSince = System.nanoTime();
         server.pause();
-        Duration took = ofNanos(lostAt.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS) - silentSince);
+        Duration took = ofNanos(lostAt.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS) - silentSince);
         server.resume();
         System.out.println("lost " + took.toMillis() + " ms after the server fell silent, TTL " + TTL);
         assertThat(held.remaining()).isZero();
-        client.mutex("sku").acquire(PATIENCE).close();
+        client.mutex("sku").acquire(MAX_WAIT).close();
     }
 
     @Test
     void client_closesWhileServerIsDeadOrPaused() throws Exception {
         for (boolean dead : new boolean[] {false, true}) {
             LockClient closing = connect();
-            Hold held = closing.mutex("sku" + dead).acquire(PATIENCE);
+            Hold held = closing.mutex("sku" + dead).acquire(MAX_WAIT);
             if (dead) {
                 server.kill9();
             } else {
@@ -141,7 +141,7 @@ class ZooKeeperRestartTest {
             } else {
                 server.resume();
             }
-            client.mutex("sku" + dead).acquire(PATIENCE).close();
+            client.mutex("sku" + dead).acquire(MAX_WAIT).close();
         }
     }
 }

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A ZooKeeper that speaks TLS, with nodes that belong to one user. */
 class ZooKeeperSecurityTest {
-    private static final Duration PATIENCE = ofSeconds(30);
+    private static final Duration MAX_WAIT = ofSeconds(30);
     private static final String PASSWORD = "p@ss:w/ord";
     private static final String ESCAPED = "p%40ss%3Aw%2Ford";
     private static TestCertificates certificates;
@@ -72,11 +72,11 @@ class ZooKeeperSecurityTest {
     void rightCredentials_allowLocksAndWaiting() throws Exception {
         try (LockClient mine = open("locks:" + ESCAPED, certificates.ca());
                 LockClient other = open("locks:" + ESCAPED, certificates.ca())) {
-            Hold held = mine.mutex("a").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(PATIENCE);
+            Hold held = mine.mutex("a").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(MAX_WAIT);
             assertThat(Patiently.tryAcquire(other.mutex("a"), ofMillis(500))).isEmpty();
             held.close();
-            waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
+            waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).close();
         }
     }
 
@@ -91,7 +91,7 @@ class ZooKeeperSecurityTest {
                         "ssl.enabledProtocols=" + protocol,
                         "ssl.ciphersuites=" + cipher);
                 LockClient locks = open("zks://127.0.0.1:" + port, withCertificate(TestCertificates.PASSWORD))) {
-            locks.mutex("a").acquire(PATIENCE).close();
+            locks.mutex("a").acquire(MAX_WAIT).close();
             assertThat(strict.command("srvr")).contains("Node count");
             for (int i = 0; i < TestSize.of(3, 20); i++) { // the server's own reason does not always arrive
                 assertThatThrownBy(() -> open("zks://127.0.0.1:" + port, settings(certificates.ca())))
@@ -104,7 +104,7 @@ class ZooKeeperSecurityTest {
     @Test
     void wrongCredentials_areReportedInOneLine() throws Exception {
         try (LockClient owner = open("locks:" + ESCAPED, certificates.ca());
-                Hold hold = owner.mutex("b").acquire(PATIENCE)) {
+                Hold hold = owner.mutex("b").acquire(MAX_WAIT)) {
             assertRefused(() -> open("locks:letmein", certificates.ca()), ConfigurationException.class, "password");
             hold.check();
         }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Locks share the fate of their session. */
 class ZooKeeperSessionTest {
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
     private static ZooKeeperServer server;
     private static CuratorFramework admin;
 
@@ -50,23 +50,23 @@ class ZooKeeperSessionTest {
         try (CuratorFramework curator = Nodes.curator(server.address(), ofSeconds(3));
                 LockClient locks = ZooKeeperLocks.using(curator, ttl(ofSeconds(3)), CoordObserver.NONE);
                 LockClient others = ZooKeeperLocks.connect(uri())) {
-            Hold held = locks.mutex("expiring").acquire(PATIENCE);
-            Hold busy = others.mutex("waited for").acquire(PATIENCE);
-            CompletableFuture<Hold> waiting = locks.mutex("waited for").acquireAsync(PATIENCE);
+            Hold held = locks.mutex("expiring").acquire(MAX_WAIT);
+            Hold busy = others.mutex("waited for").acquire(MAX_WAIT);
+            CompletableFuture<Hold> waiting = locks.mutex("waited for").acquireAsync(MAX_WAIT);
             Nodes.await("it waits", () -> Nodes.queue(admin, "waited for").size() == 2);
             CountDownLatch lost = new CountDownLatch(1);
             held.onLost(lost::countDown);
 
             long before = curator.getZookeeperClient().getZooKeeper().getSessionId();
             curator.getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
-            assertThat(lost.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
-            try (Hold again = locks.mutex("expiring").acquire(PATIENCE)) {
+            assertThat(lost.await(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
+            try (Hold again = locks.mutex("expiring").acquire(MAX_WAIT)) {
                 assertThat(again.token()).isGreaterThan(held.token());
                 assertThat(curator.getZookeeperClient().getZooKeeper().getSessionId())
                         .isNotEqualTo(before);
             }
             busy.close();
-            try (Hold next = waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            try (Hold next = waiting.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(next.token()).isGreaterThan(busy.token());
             }
         }
@@ -105,7 +105,7 @@ class ZooKeeperSessionTest {
     @Test
     void closedClient_leavesNoThreads() throws Exception {
         LockClient locks = ZooKeeperLocks.connect(uri());
-        locks.mutex("threads").acquire(PATIENCE).close();
+        locks.mutex("threads").acquire(MAX_WAIT).close();
         int during = clientThreads();
         locks.close();
         Nodes.await("its threads have ended", () -> clientThreads() < during);

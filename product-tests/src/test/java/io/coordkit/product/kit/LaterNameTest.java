@@ -1,6 +1,6 @@
 package io.coordkit.product.kit;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +39,7 @@ class LaterNameTest {
                             .open()) {
                 unnamed.tcc()
                         .begin("order-1")
-                        .timeout(PATIENCE)
+                        .timeout(MAX_WAIT)
                         .run(tx -> {
                             String reserved = tx.call(STOCK, "atlas");
                             first.close();
@@ -64,7 +64,7 @@ class LaterNameTest {
                             .asks(askedName, host + shop.port(), access)
                             .listen(anyPort, access)
                             .open()) {
-                warehouse.awaitIdle(PATIENCE);
+                warehouse.awaitIdle(MAX_WAIT);
                 assertThat(stockDb.effects()).containsExactly("reserved atlas", "sold atlas");
                 assertThat(billing.tcc().outcome("order-1")).isEmpty();
             }

@@ -1,7 +1,7 @@
 package io.coordkit.product.kit;
 
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,7 +50,7 @@ class OneObjectLockingTest {
         }
         try (Coordkit kit = setup.open()) {
             String token = order(kit, "order-1").orElseThrow();
-            try (Hold later = kit.locks().mutex("book:atlas").acquire(PATIENCE)) {
+            try (Hold later = kit.locks().mutex("book:atlas").acquire(MAX_WAIT)) {
                 assertThat(later.token()).isGreaterThan(Long.parseLong(token));
                 assertThatThrownBy(order(kit, "order-2")::orElseThrow).hasMessageContainingAll("busy", "book:atlas");
             }
@@ -59,7 +59,7 @@ class OneObjectLockingTest {
     }
 
     private static Outcome<String> order(Coordkit kit, String gid) throws InterruptedException {
-        return kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> tx.call(STOCK, "atlas"));
+        return kit.tcc().begin(gid).timeout(MAX_WAIT).run(tx -> tx.call(STOCK, "atlas"));
     }
 
     @Test
@@ -69,14 +69,14 @@ class OneObjectLockingTest {
         assertRefused(
                 locking(ParticipantType.of("stock", Codec.bytes())).participant(STOCK, Bookshop.stock()),
                 "different types");
-        assertThatThrownBy(() -> locking(STOCK).locking(STOCK, PATIENCE, List::of))
+        assertThatThrownBy(() -> locking(STOCK).locking(STOCK, MAX_WAIT, List::of))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("declared twice");
         assertThat(db.tablesOfCoordkit()).isEmpty();
     }
 
     private CoordkitSetup locking(ParticipantType<?, ?> type) {
-        return Coordkit.on(db.pool).locking(type, PATIENCE, request -> List.of("all"));
+        return Coordkit.on(db.pool).locking(type, MAX_WAIT, request -> List.of("all"));
     }
 
     private static void assertRefused(CoordkitSetup setup, String words) {

@@ -1,7 +1,7 @@
 package io.coordkit.product.kit;
 
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -85,11 +85,11 @@ class OneObjectOwnServerTest {
         Coordkit shop =
                 open(shop(url).participant(PACKER, url, ACCESS).saga(shipment).destination("mail", url, ACCESS));
 
-        shop.tcc().begin("order-1").timeout(PATIENCE).run(tx -> tx.call(STOCK, "atlas"), (db, reserved) -> {
+        shop.tcc().begin("order-1").timeout(MAX_WAIT).run(tx -> tx.call(STOCK, "atlas"), (db, reserved) -> {
             shop.sagas().start(db, shipment, "order-1", "atlas");
             shop.outbox().send(db, "mail", null, new byte[0]);
         });
-        shop.awaitIdle(PATIENCE);
+        shop.awaitIdle(MAX_WAIT);
 
         assertThat(warehouseDb.effects())
                 .containsExactlyInAnyOrder("reserved atlas", "sold atlas", "packed atlas", "mailed");
@@ -103,7 +103,7 @@ class OneObjectOwnServerTest {
 
         shop.tcc()
                 .begin("order-1")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .awaitPhase2(Duration.ofMillis(300))
                 .run(tx -> {
                     tx.call(STOCK, "atlas");
@@ -113,7 +113,7 @@ class OneObjectOwnServerTest {
         assertThat(shop.tcc().unfinished(10)).hasSize(1);
         assertThat(warehouseDb.effects()).containsExactly("reserved atlas");
 
-        open(warehouse()).awaitIdle(PATIENCE);
+        open(warehouse()).awaitIdle(MAX_WAIT);
         assertThat(warehouseDb.effects()).containsExactly("reserved atlas", "sold atlas");
     }
 
@@ -121,11 +121,11 @@ class OneObjectOwnServerTest {
     void aCallerWithoutTheSecret_reservesNothing() throws Exception {
         int port = URI.create(serve(open(warehouse()), 0)).getPort();
         Channel channel = new Target("localhost", port).channel(lifetime);
-        TxnOrigin origin = new TxnOrigin("shop", "shop/1", 1, Instant.now().plus(PATIENCE));
+        TxnOrigin origin = new TxnOrigin("shop", "shop/1", 1, Instant.now().plus(MAX_WAIT));
         BranchCall call = new BranchCall("gid", "1", "stock", Operation.TRY, 1, origin, Payload.of(new byte[1]), "");
 
-        assertThat(GrpcParticipants.endpoint(channel, Access.open(), PATIENCE).call(call))
-                .failsWithin(PATIENCE)
+        assertThat(GrpcParticipants.endpoint(channel, Access.open(), MAX_WAIT).call(call))
+                .failsWithin(MAX_WAIT)
                 .withThrowableThat()
                 .withMessageContaining("UNAUTHENTICATED");
         assertThat(warehouseDb.effects()).isEmpty();

@@ -1,7 +1,7 @@
 package io.coordkit.product.kit;
 
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -107,13 +107,13 @@ class OneObjectServicesTest {
                         .open()) {
             shop.tcc()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.call(STOCK, "atlas"), (connection, reserved) -> {
                         shop.sagas().start(connection, SHIPMENT, "order-1", "atlas");
                         shop.outbox().send(connection, "mail", null, new byte[0]);
                     })
                     .orElseThrow();
-            shop.awaitIdle(PATIENCE);
+            shop.awaitIdle(MAX_WAIT);
 
             assertThat(warehouseDb.effects())
                     .containsExactlyInAnyOrder("reserved atlas", "sold atlas", "packed atlas", "mailed");
@@ -129,7 +129,7 @@ class OneObjectServicesTest {
                 Coordkit shop = shop(scheme, first.port()).open()) {
             Outcome<String> outcome = shop.tcc()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> {
                         String reserved = tx.call(STOCK, "atlas");
                         first.close();
@@ -138,7 +138,7 @@ class OneObjectServicesTest {
             assertThat(outcome).isInstanceOf(Outcome.Committed.class);
 
             try (Coordkit onAnotherPort = warehouse(scheme).open()) {
-                onAnotherPort.awaitIdle(PATIENCE);
+                onAnotherPort.awaitIdle(MAX_WAIT);
             }
             assertThat(warehouseDb.effects()).containsExactly("reserved atlas", "sold atlas");
         }
@@ -151,7 +151,7 @@ class OneObjectServicesTest {
                 Coordkit shop = shop("http", first.port()).open()) {
             shop.tcc()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> {
                         String reserved = tx.call(STOCK, "atlas");
                         first.close();
@@ -173,8 +173,8 @@ class OneObjectServicesTest {
 
             try (Coordkit warehouse = listening(setup, "http", "warehouse", 0).open()) {
                 Patiently.await(
-                        "the confirm", PATIENCE, () -> warehouseDb.effects().contains("sold atlas"));
-                assertThat(warehouse.tcc().begin("own-1").timeout(PATIENCE).run(tx -> tx.call(opensLast, "map")))
+                        "the confirm", MAX_WAIT, () -> warehouseDb.effects().contains("sold atlas"));
+                assertThat(warehouse.tcc().begin("own-1").timeout(MAX_WAIT).run(tx -> tx.call(opensLast, "map")))
                         .isInstanceOf(Outcome.Committed.class);
             }
         }
@@ -242,7 +242,7 @@ class OneObjectServicesTest {
                     .hasMessageContainingAll("Cannot listen on", Integer.toString(warehouse.port()));
             Patiently.await(
                     "the return of all connections",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> shopDb.pool.getHikariPoolMXBean().getActiveConnections() == 0);
         }
     }
@@ -255,7 +255,7 @@ class OneObjectServicesTest {
         try (warehouse) {
             assertThat(keepsAlive(ofKit)).isTrue();
         }
-        Patiently.await("the end of the server's threads", PATIENCE, () -> !keepsAlive(ofKit));
+        Patiently.await("the end of the server's threads", MAX_WAIT, () -> !keepsAlive(ofKit));
     }
 
     private static boolean keepsAlive(ThreadGroup group) {

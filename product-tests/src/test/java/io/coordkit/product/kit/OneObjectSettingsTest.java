@@ -1,6 +1,6 @@
 package io.coordkit.product.kit;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +58,7 @@ class OneObjectSettingsTest {
         String redis = Servers.shared().redis().uri();
         try (Coordkit kit =
                         Coordkit.on(shop.pool).set("coordkit.locks.uri", redis).open();
-                Hold hold = kit.locks().mutex(name).acquire(PATIENCE);
+                Hold hold = kit.locks().mutex(name).acquire(MAX_WAIT);
                 LockClient other = Locks.open(redis)) {
             assertThat(other.mutex(hold.name()).tryAcquire()).isEmpty();
             assertThat(shop.tablesOfCoordkit()).isEmpty();
@@ -132,7 +132,7 @@ class OneObjectSettingsTest {
                 .open()) {
             kit.tcc()
                     .begin("order-" + kit.ids("order").next())
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.call(STOCK, "atlas"))
                     .orElseThrow();
             kit.inbox("mail").once("1", connection -> Bookshop.note(connection, "mailed"));

@@ -1,7 +1,7 @@
 package io.coordkit.product.kit;
 
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static io.coordkit.product.fixtures.Bookshop.note;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +59,7 @@ class OneObjectTest {
     }
 
     private static Outcome<String> sell(Coordkit kit, String gid, String book) throws InterruptedException {
-        return kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> tx.call(STOCK, book));
+        return kit.tcc().begin(gid).timeout(MAX_WAIT).run(tx -> tx.call(STOCK, book));
     }
 
     @ParameterizedTest
@@ -67,11 +67,11 @@ class OneObjectTest {
     void allParts_workOnOneDatabase_andOneCallWaitsForThem(Database kind) throws Exception {
         try (Bookshop shop = new Bookshop(kind);
                 Coordkit kit = chain(shop).open();
-                Hold hold = kit.locks().mutex("checkout").acquire(PATIENCE)) {
+                Hold hold = kit.locks().mutex("checkout").acquire(MAX_WAIT)) {
             assertThat(sell(kit, "order-" + kit.ids("order").next(), "atlas"))
                     .isEqualTo(new Outcome.Committed<>("order-1", "reserved atlas"));
             assertThat(sell(kit, "order-2", "none")).isInstanceOf(Outcome.Aborted.class);
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
 
             hold.check();
             assertThat(shop.effects())
@@ -87,12 +87,12 @@ class OneObjectTest {
                 kit.awaitIdle(Duration.ZERO);
                 Patiently.await(
                         "only the spare connection and its thread are left",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> ofKit.activeCount() == 1
                                 && shop.pool.getHikariPoolMXBean().getActiveConnections() == 1);
                 assertThat(shop.tablesOfCoordkit()).isEmpty();
 
-                kit.locks().mutex("first").acquire(PATIENCE).close();
+                kit.locks().mutex("first").acquire(MAX_WAIT).close();
 
                 assertThat(shop.tablesOfCoordkit()).isNotEmpty().allMatch(table -> table.startsWith("coordkit_lock"));
                 assertThat(ofKit.activeCount())
@@ -143,8 +143,8 @@ class OneObjectTest {
             assertThat(shop.effects()).containsExactly("reserved atlas");
 
             try (Coordkit kit = chain(shop).open()) {
-                Patiently.await("the mail", PATIENCE, () -> shop.effects().contains("mailed atlas"));
-                kit.awaitIdle(PATIENCE);
+                Patiently.await("the mail", MAX_WAIT, () -> shop.effects().contains("mailed atlas"));
+                kit.awaitIdle(MAX_WAIT);
             }
             assertThat(shop.effects()).hasSize(4).doesNotHaveDuplicates();
         }
@@ -194,7 +194,7 @@ class OneObjectTest {
             kit.outbox().inTransaction(connection -> kit.outbox().send(connection, "mail", null, new byte[0]));
             Future<?> order = callers.submit(() -> kit.tcc()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.call(STOCK, "atlas"), (connection, reserved) -> {
                         note(connection, "ordered atlas");
                         outlastClose.run();
@@ -204,12 +204,12 @@ class OneObjectTest {
                 outlastClose.run();
                 return true;
             }));
-            Patiently.await("all calls run", PATIENCE, () -> running.getCount() == 0);
+            Patiently.await("all calls run", MAX_WAIT, () -> running.getCount() == 0);
 
             kit.close();
             closed.complete(true);
 
-            Patiently.await("the calls end", PATIENCE, () -> order.isDone() && job.isDone());
+            Patiently.await("the calls end", MAX_WAIT, () -> order.isDone() && job.isDone());
             assertThat(shop.effects()).containsExactly("reserved atlas");
         } finally {
             closed.complete(true);
@@ -241,7 +241,7 @@ class OneObjectTest {
 
             Patiently.await(
                     "the errors",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> Stream.of("is stuck", "no paper", "no stamps").allMatch(stillOpen(kit)::contains));
             assertThat(stillOpen(kit))
                     .contains("transaction 'order-1'", "participant 'stock'", "saga 'parcel-1'", "step 'wrap'")
@@ -267,10 +267,10 @@ class OneObjectTest {
             sell(kit, "order-1", "atlas").orElseThrow();
             kit.twoPhase()
                     .begin("transfer-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> note(tx.connection("other"), "paid"))
                     .orElseThrow();
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
 
             assertThat(other.effects()).containsExactly("paid");
             assertThat(shop.effects()).contains("sold atlas");

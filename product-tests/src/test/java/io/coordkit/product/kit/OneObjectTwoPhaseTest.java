@@ -1,6 +1,6 @@
 package io.coordkit.product.kit;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.note;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,10 +76,10 @@ class OneObjectTwoPhaseTest {
                 .open()) {
             kit.twoPhase()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.enlist(STOCK, note(tx.connection("books"), "atlas")))
                     .orElseThrow();
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
 
             assertThat(otherDb.effects()).containsExactly("atlas");
             assertThat(shopDb.effects()).containsExactly("sold atlas");
@@ -93,10 +93,10 @@ class OneObjectTwoPhaseTest {
                 .open()) {
             kit.twoPhase()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> note(tx.connection("stock"), "atlas"))
                     .orElseThrow();
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
 
             assertThat(otherDb.effects()).containsExactly("atlas");
         }
@@ -117,12 +117,12 @@ class OneObjectTwoPhaseTest {
                         .open()) {
             shop.twoPhase()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.enlist(STOCK, "atlas"))
                     .orElseThrow();
             shop.tcc()
                     .begin("order-2")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.enlist(STOCK, "map"))
                     .orElseThrow();
         }
@@ -130,7 +130,7 @@ class OneObjectTwoPhaseTest {
         Coordkit withoutParticipants = shop().settings(log).open();
         try (withoutParticipants;
                 Coordkit warehouse = warehouse(STEPS)) {
-            warehouse.awaitIdle(PATIENCE);
+            warehouse.awaitIdle(MAX_WAIT);
         }
 
         assertThat(otherDb.effects()).containsExactlyInAnyOrder("sold atlas", "sold map");

@@ -1,6 +1,6 @@
 package io.coordkit.product.kit;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,10 +80,10 @@ class OutsideProviderTest {
                 Coordkit kit = openByHand(Coordkit.on(shop.pool).set("coordkit.tcc.broken", "false"))) {
             kit.tcc()
                     .begin("order-1")
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.call(STOCK, "atlas"))
                     .orElseThrow();
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
 
             assertThat(shop.effects()).containsExactly("reserved atlas", "sold atlas");
         }
@@ -109,7 +109,7 @@ class OutsideProviderTest {
             assertThat(delivered).isEmpty();
             Patiently.await(
                     "the return of all connections",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> shop.pool.getHikariPoolMXBean().getActiveConnections() == 0);
         }
     }

@@ -1,6 +1,6 @@
 package io.coordkit.product.kit;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -51,7 +51,7 @@ public final class PaymentService {
             kit.sagas().start(connection, saga, id, "10 euros");
             return kit.outbox().send(connection, "mail", id, new byte[0]);
         });
-        kit.awaitIdle(PATIENCE);
+        kit.awaitIdle(MAX_WAIT);
     }
 
     public static void assertRefused(CoordkitSetup setup, String what) {

@@ -1,7 +1,7 @@
 package io.coordkit.product.pool;
 
+import static io.coordkit.product.pool.PooledShop.MAX_WAIT;
 import static io.coordkit.product.pool.PooledShop.NOTE;
-import static io.coordkit.product.pool.PooledShop.PATIENCE;
 import static io.coordkit.product.pool.PooledShop.STOCK;
 import static io.coordkit.product.pool.PooledShop.WALLET;
 import static io.coordkit.product.pool.PooledShop.execute;
@@ -74,17 +74,17 @@ class FirstUseTest {
                 try (Connection held = shop.pool.getConnection()) {
                     Patiently.await(
                             "the pool is exhausted",
-                            PATIENCE,
+                            MAX_WAIT,
                             () -> isFull.isDone()
                                     || shop.pool.getHikariPoolMXBean().getActiveConnections() == 10);
                     isFull.complete(true);
                     String id = "order-" + kit.ids("order").next();
-                    kit.locks().mutex(id).acquire(PATIENCE).close();
+                    kit.locks().mutex(id).acquire(MAX_WAIT).close();
                     held.setAutoCommit(false);
                     kit.outbox().send(held, "mail", id, new byte[0]);
                     held.commit();
                     registered.get();
-                    return kit.sagas().start(note, id, "book").await(PATIENCE).state();
+                    return kit.sagas().start(note, id, "book").await(MAX_WAIT).state();
                 }
             };
 

@@ -1,7 +1,7 @@
 package io.coordkit.product.pool;
 
+import static io.coordkit.product.pool.PooledShop.MAX_WAIT;
 import static io.coordkit.product.pool.PooledShop.NOTE;
-import static io.coordkit.product.pool.PooledShop.PATIENCE;
 import static io.coordkit.product.pool.PooledShop.STOCK;
 import static io.coordkit.product.pool.PooledShop.TAKE;
 import static io.coordkit.product.pool.PooledShop.WALLET;
@@ -88,7 +88,7 @@ class OneBudgetTest {
 
     /** Gives stalled calls the time to take further connections, and then uses the pool and another participant. */
     private static void assertOthersWork(PooledShop shop, Coordkit kit, int waiting) throws Exception {
-        Patiently.await("calls wait for the row", PATIENCE, () -> shop.waitingForRow() >= waiting);
+        Patiently.await("calls wait for the row", MAX_WAIT, () -> shop.waitingForRow() >= waiting);
         Thread.sleep(FairShares.STALL.plusMillis(300).toMillis());
         shop.onPool(NOTE);
         order(kit, WALLET);
@@ -113,7 +113,7 @@ class OneBudgetTest {
             assertThat(shop.waitingForRow()).isEqualTo(6);
 
             job.rollback();
-            assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(PATIENCE));
+            assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(MAX_WAIT));
         }
     }
 
@@ -128,7 +128,7 @@ class OneBudgetTest {
             CountDownLatch ordering = new CountDownLatch(REQUESTS);
             List<Future<String>> requests = submit(REQUESTS, () -> {
                 try (Hold hold =
-                        kit.locks().mutex("cart:" + kit.ids("cart").next()).acquire(PATIENCE)) {
+                        kit.locks().mutex("cart:" + kit.ids("cart").next()).acquire(MAX_WAIT)) {
                     start(kit, PICK, 1);
                     send(kit, "returns", 1);
                     hold.check();
@@ -136,13 +136,13 @@ class OneBudgetTest {
                     return order(kit, STOCK);
                 }
             });
-            assertThat(ordering.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(ordering.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
             assertOthersWork(shop, kit, 5);
 
             job.rollback();
-            assertThat(requests).allSatisfy(request -> assertThat(request).succeedsWithin(PATIENCE));
-            kit.awaitIdle(PATIENCE);
+            assertThat(requests).allSatisfy(request -> assertThat(request).succeedsWithin(MAX_WAIT));
+            kit.awaitIdle(MAX_WAIT);
             assertThat(shop.number("SELECT n FROM stock")).isEqualTo(-3 * REQUESTS);
         }
     }
@@ -162,8 +162,8 @@ class OneBudgetTest {
                     return order(kit, WALLET);
                 });
 
-                assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(PATIENCE));
-                kit.awaitIdle(PATIENCE);
+                assertThat(orders).allSatisfy(order -> assertThat(order).succeedsWithin(MAX_WAIT));
+                kit.awaitIdle(MAX_WAIT);
                 assertThat(shop.notes()).isEqualTo(30);
             }
         }
@@ -201,7 +201,7 @@ class OneBudgetTest {
                 Connection job = shop.lockStock()) {
             start(kit, PICK, 8);
 
-            Patiently.await("the step has its whole share", PATIENCE, () -> shop.waitingForRow() == 7);
+            Patiently.await("the step has its whole share", MAX_WAIT, () -> shop.waitingForRow() == 7);
             job.rollback();
         }
     }
@@ -227,11 +227,11 @@ class OneBudgetTest {
                 });
                 send(kit, name, 3);
             }
-            assertThat(hanging.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(hanging.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
             send(kit, "healthy", 5);
 
-            assertThat(delivered.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(delivered.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             answer.complete(true);
         }
     }
@@ -257,7 +257,7 @@ class OneBudgetTest {
             assertThat(shop.waitingForRow()).isLessThanOrEqualTo(7);
 
             job.rollback();
-            kit.awaitIdle(PATIENCE);
+            kit.awaitIdle(MAX_WAIT);
             assertThat(shop.number("SELECT n FROM stock")).isEqualTo(-8);
         }
     }
@@ -279,7 +279,7 @@ class OneBudgetTest {
             assertOthersWork(shop, kit, 5);
 
             job.rollback();
-            assertThat(deliveries).allSatisfy(delivery -> assertThat(delivery).succeedsWithin(PATIENCE));
+            assertThat(deliveries).allSatisfy(delivery -> assertThat(delivery).succeedsWithin(MAX_WAIT));
         }
     }
 }

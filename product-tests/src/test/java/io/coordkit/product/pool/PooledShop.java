@@ -19,7 +19,7 @@ import javax.sql.DataSource;
 
 /** A database with one row of stock and a journal, and the application's pool for it. */
 final class PooledShop implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration MAX_WAIT = Duration.ofSeconds(40);
     static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
     static final ParticipantType<String, Void> WALLET = ParticipantType.of("wallet", Codec.text());
     static final String TAKE = "UPDATE stock SET n = n - 1";
@@ -46,7 +46,7 @@ final class PooledShop implements AutoCloseable {
     PooledShop(int size) throws SQLException {
         pool.setJdbcUrl(Servers.shared().postgreSql().createDatabase("pooled_" + System.nanoTime()));
         pool.setMaximumPoolSize(size);
-        pool.setConnectionTimeout(PATIENCE.toMillis());
+        pool.setConnectionTimeout(MAX_WAIT.toMillis());
         observer = DriverManager.getConnection(pool.getJdbcUrl());
         execute(observer, "CREATE TABLE stock AS SELECT 0 AS n; CREATE TABLE journal ()");
     }
@@ -85,8 +85,8 @@ final class PooledShop implements AutoCloseable {
     static String order(Coordkit kit, ParticipantType<String, Void> participant) throws InterruptedException {
         return kit.tcc()
                 .begin(UUID.randomUUID().toString())
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> tx.enlist(participant, "book"))
                 .orElseThrow();
     }

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** An application with ten participants, sagas and destinations polls each of their tables once for all of them. */
 class IdlePollsTest {
     private static final Duration INTERVAL = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final int PARTS = 10;
 
     private final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
@@ -58,7 +58,7 @@ class IdlePollsTest {
         try (Bookshop shop = new Bookshop(kind);
                 Coordkit kit = open(watched(DataSource.class, shop.pool))) {
             for (String table : List.of("coordkit_outbox", "coordkit_saga", "coordkit_tcc_guard")) {
-                Patiently.await("few statements on " + table, PATIENCE, () -> isQuiet(table));
+                Patiently.await("few statements on " + table, MAX_WAIT, () -> isQuiet(table));
             }
 
             leaveMessage(shop.pool, "part-3");
@@ -66,7 +66,7 @@ class IdlePollsTest {
             leaveReservation(shop.pool, "part-7");
 
             for (String effect : List.of("message", "step", "cancel")) {
-                Patiently.await("the " + effect, PATIENCE, () -> effects.contains(effect));
+                Patiently.await("the " + effect, MAX_WAIT, () -> effects.contains(effect));
             }
         }
     }

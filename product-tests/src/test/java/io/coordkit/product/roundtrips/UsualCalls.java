@@ -1,6 +1,6 @@
 package io.coordkit.product.roundtrips;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.note;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -118,7 +118,7 @@ final class UsualCalls implements AutoCloseable {
     private static List<Request> record(Wire wire, Work work) throws Exception {
         var unusedEarlier = wire.drain();
         work.run();
-        Patiently.await("the last answer", PATIENCE, wire::isSettled);
+        Patiently.await("the last answer", MAX_WAIT, wire::isSettled);
         return wire.drain().stream()
                 .filter(request -> !request.text().matches(SHARED))
                 .toList();
@@ -129,7 +129,7 @@ final class UsualCalls implements AutoCloseable {
                 wire,
                 () -> kit.tcc()
                         .begin(id())
-                        .awaitPhase2(PATIENCE)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> tx.enlist(STOCK, "atlas") + tx.enlist(WALLET, "atlas"))
                         .orElseThrow());
     }
@@ -139,17 +139,17 @@ final class UsualCalls implements AutoCloseable {
                 wire,
                 () -> kit.tcc()
                         .begin(id())
-                        .awaitPhase2(PATIENCE)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> tx.call(PRICED, "atlas"))
                         .orElseThrow());
     }
 
     List<Request> sagaWithOneStep() throws Exception {
-        return record(wire, () -> kit.sagas().start(ONE_STEP, id(), "").await(PATIENCE));
+        return record(wire, () -> kit.sagas().start(ONE_STEP, id(), "").await(MAX_WAIT));
     }
 
     List<Request> sagaWithThreeSteps() throws Exception {
-        return record(wire, () -> kit.sagas().start(THREE_STEPS, id(), "").await(PATIENCE));
+        return record(wire, () -> kit.sagas().start(THREE_STEPS, id(), "").await(MAX_WAIT));
     }
 
     /** Only the caller's connection counts. How many scans look for the commit depends on the timing. */
@@ -162,7 +162,7 @@ final class UsualCalls implements AutoCloseable {
                 connection.commit();
             }
         });
-        kit.awaitIdle(PATIENCE);
+        kit.awaitIdle(MAX_WAIT);
         int caller = requests.stream()
                 .filter(request -> request.text().contains("the caller"))
                 .findFirst()
@@ -176,11 +176,11 @@ final class UsualCalls implements AutoCloseable {
     List<Request> signal() throws Exception {
         String id = id();
         kit.sagas().start(WAITING, id, "");
-        kit.awaitIdle(PATIENCE);
+        kit.awaitIdle(MAX_WAIT);
         return record(wire, () -> {
             kit.sagas().signal(id, PAID, "9");
             // SagaRun.await would poll through the wire.
-            Patiently.await("the saga's end", PATIENCE, () -> isEmpty("SELECT id FROM coordkit_saga WHERE done = 0"));
+            Patiently.await("the saga's end", MAX_WAIT, () -> isEmpty("SELECT id FROM coordkit_saga WHERE done = 0"));
         });
     }
 
@@ -198,7 +198,7 @@ final class UsualCalls implements AutoCloseable {
                 note(connection, "sent");
                 return kit.outbox().send(connection, "mail", key, Codec.text(), "");
             });
-            Patiently.await("an empty outbox", PATIENCE, () -> isEmpty("SELECT id FROM coordkit_outbox"));
+            Patiently.await("an empty outbox", MAX_WAIT, () -> isEmpty("SELECT id FROM coordkit_outbox"));
         });
     }
 
@@ -219,7 +219,7 @@ final class UsualCalls implements AutoCloseable {
                 wire,
                 () -> on.twoPhase()
                         .begin(id())
-                        .awaitPhase2(PATIENCE)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> note(tx.connection("a"), "a") + note(tx.connection("b"), "b"))
                         .orElseThrow());
     }
@@ -231,8 +231,8 @@ final class UsualCalls implements AutoCloseable {
     /** The release is sent in the background. Another client sees when it has arrived. */
     static List<Request> freeLock(Wire wire, LockClient locks, LockClient direct, String name) throws Exception {
         return record(wire, () -> {
-            locks.mutex(name).acquire(PATIENCE).close();
-            Patiently.await("the release", PATIENCE, () -> isFree(direct, name));
+            locks.mutex(name).acquire(MAX_WAIT).close();
+            Patiently.await("the release", MAX_WAIT, () -> isFree(direct, name));
         });
     }
 

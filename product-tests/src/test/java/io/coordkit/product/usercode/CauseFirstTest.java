@@ -1,7 +1,7 @@
 package io.coordkit.product.usercode;
 
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,13 +72,13 @@ class CauseFirstTest {
 
     private static TxnDetails givenUp(Coordkit kit, boolean commit) throws InterruptedException {
         String gid = "order-" + commit;
-        kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> {
+        kit.tcc().begin(gid).timeout(MAX_WAIT).run(tx -> {
             String reserved = tx.call(STOCK, "Ayse");
             return commit ? reserved : tx.call(STOCK, "none");
         });
         Patiently.await(
                 "the coordinator gives up",
-                PATIENCE,
+                MAX_WAIT,
                 () -> kit.tcc().admin().show(gid).orElseThrow().status().needsAttention());
         return kit.tcc().admin().show(gid).orElseThrow();
     }
@@ -127,11 +127,11 @@ class CauseFirstTest {
                 .open()) {
             String mail = kit.outbox().inTransaction(connection -> kit.outbox().send("mail", null, new byte[0]));
             for (Saga<String> saga : List.of(local, guarded)) {
-                kit.sagas().start(saga, saga.name(), "Ayse").await(PATIENCE);
+                kit.sagas().start(saga, saga.name(), "Ayse").await(MAX_WAIT);
             }
             Patiently.await(
                     "the delivery fails",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> kit.outbox().admin().show(mail).orElseThrow().failures() > 0);
 
             assertThat(List.of(

@@ -1,6 +1,6 @@
 package io.coordkit.product.usercode;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -163,7 +163,7 @@ class ParticipantEntryTest {
         Thread closer = new Thread(participant.close());
 
         closer.start();
-        Patiently.await("the close", PATIENCE, () -> !participant.gate().isOpen());
+        Patiently.await("the close", MAX_WAIT, () -> !participant.gate().isOpen());
 
         assertClosed(call("order-2", connection -> {}));
         assertThat(closer.isAlive()).isTrue();
@@ -189,7 +189,7 @@ class ParticipantEntryTest {
             seen.add("begun");
             mayEnd.join();
         });
-        Patiently.await("the code", PATIENCE, () -> !seen.isEmpty());
+        Patiently.await("the code", MAX_WAIT, () -> !seen.isEmpty());
         return running;
     }
 
@@ -204,15 +204,15 @@ class ParticipantEntryTest {
     }
 
     private static void assertDone(CompletableFuture<BranchReply> reply) {
-        assertThat(reply).succeedsWithin(PATIENCE).isEqualTo(new BranchReply.Done());
+        assertThat(reply).succeedsWithin(MAX_WAIT).isEqualTo(new BranchReply.Done());
     }
 
     private static void assertClosed(CompletableFuture<BranchReply> reply) {
-        assertThat(reply).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("is closed");
+        assertThat(reply).failsWithin(MAX_WAIT).withThrowableThat().withMessageContaining("is closed");
     }
 
     private void assertRefused(CompletableFuture<BranchReply> reply, String reason) {
-        assertThat(reply).succeedsWithin(PATIENCE).asString().contains("UNSUPPORTED", reason);
+        assertThat(reply).succeedsWithin(MAX_WAIT).asString().contains("UNSUPPORTED", reason);
         assertThat(shop.effects()).isEmpty();
     }
 
@@ -279,7 +279,7 @@ class ParticipantEntryTest {
     }
 
     private static BranchCall tryOf(String gid) {
-        TxnOrigin origin = new TxnOrigin("shop", "first/1", 1, Instant.now().plus(PATIENCE));
+        TxnOrigin origin = new TxnOrigin("shop", "first/1", 1, Instant.now().plus(MAX_WAIT));
         return new BranchCall(gid, "1", "stock", Operation.TRY, 1, origin, BOOK, "");
     }
 

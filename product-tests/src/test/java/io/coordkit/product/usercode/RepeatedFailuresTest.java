@@ -1,6 +1,6 @@
 package io.coordkit.product.usercode;
 
-import static io.coordkit.product.fixtures.Bookshop.PATIENCE;
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +59,7 @@ class RepeatedFailuresTest {
         for (String gid : ORDERS) {
             kit.tcc()
                     .begin(gid)
-                    .timeout(PATIENCE)
+                    .timeout(MAX_WAIT)
                     .run(tx -> tx.call(STOCK, "atlas"))
                     .orElseThrow();
         }
@@ -74,7 +74,7 @@ class RepeatedFailuresTest {
     private void assertOneStackTrace(String words) throws InterruptedException {
         Patiently.await(
                 "three warnings and a stack trace",
-                PATIENCE,
+                MAX_WAIT,
                 () -> lines(words).size() >= ORDERS.size()
                         && lines(words).stream().anyMatch(line -> line.getThrowableProxy() != null));
         assertThat(lines(words))

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
 class MaxCallsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final Queue<StreamObserver<ProductList>> running = new ConcurrentLinkedQueue<>();
 
@@ -41,7 +41,7 @@ class MaxCallsTest {
             try {
                 var first =
                         OrderServiceGrpc.newFutureStub(channel).listProducts(ListProductsRequest.getDefaultInstance());
-                Patiently.await("the first call runs", PATIENCE, () -> !running.isEmpty());
+                Patiently.await("the first call runs", MAX_WAIT, () -> !running.isEmpty());
 
                 OrderServiceBlockingStub orders = OrderServiceGrpc.newBlockingStub(channel);
                 assertThatThrownBy(() -> orders.listProducts(ListProductsRequest.getDefaultInstance()))
@@ -53,8 +53,8 @@ class MaxCallsTest {
                         .hasMessageContaining("try again");
 
                 answer();
-                Patiently.await("the first call has its answer", PATIENCE, first::isDone);
-                Patiently.await("another call runs", PATIENCE, () -> {
+                Patiently.await("the first call has its answer", MAX_WAIT, first::isDone);
+                Patiently.await("another call runs", MAX_WAIT, () -> {
                     var unused = OrderServiceGrpc.newFutureStub(channel)
                             .listProducts(ListProductsRequest.getDefaultInstance());
                     return !running.isEmpty();

@@ -27,7 +27,7 @@ final class Customers implements AutoCloseable {
     private static final int THREADS = 2;
     private static final int PRODUCTS = 50;
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private final OrderClient client;
     private final String prefix;
@@ -70,7 +70,7 @@ final class Customers implements AutoCloseable {
         int wanted = answers.size() + orders;
         Patiently.await(
                 orders + " more orders",
-                PATIENCE,
+                MAX_WAIT,
                 () -> answers.size() >= wanted || !cancelled().isEmpty());
         assertNoneCancelled();
     }
@@ -108,7 +108,7 @@ final class Customers implements AutoCloseable {
     public void close() {
         threads.shutdown();
         try {
-            assertThat(threads.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(threads.awaitTermination(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         } catch (InterruptedException e) {
             threads.shutdownNow();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The circuit breaker of the order service while the inventory service is down. Both run in this process. */
 class OutageTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static final int WAITING = 8;
 
     private final int inventoryPort = FreePort.find();
@@ -78,20 +78,20 @@ class OutageTest {
             assertThat(place(orders, "REFUSED")).isEqualTo(Status.Code.UNAVAILABLE);
 
             lifetime.owns(inventory());
-            Patiently.await("an order is placed", PATIENCE, () -> place(orders, "AFTER") == Status.Code.OK);
+            Patiently.await("an order is placed", MAX_WAIT, () -> place(orders, "AFTER") == Status.Code.OK);
             awaitLog(log, "Circuit breaker HALF_OPEN");
             awaitLog(log, "Circuit breaker CLOSED");
             for (Thread thread : waiting) {
                 thread.join();
             }
-            Snapshot stored = new OrderClient(target.channel(lifetime), target.toString()).audit(PATIENCE);
+            Snapshot stored = new OrderClient(target.channel(lifetime), target.toString()).audit(MAX_WAIT);
             assertThat(Ledger.breaches(stored, Set.of("BEFORE", "AFTER"))).isEmpty();
             assertThat(stored.orders()).extracting(OrderRecord::getOrderNo).doesNotContain("REFUSED");
         }
     }
 
     private static void awaitLog(CapturedOutput log, String words) {
-        Patiently.await(words, PATIENCE, () -> log.text().contains(words));
+        Patiently.await(words, MAX_WAIT, () -> log.text().contains(words));
     }
 
     private static Status.Code place(OrderServiceBlockingStub orders, String orderNo) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An order whose process ended after storing it and before starting its transaction. */
 class PendingOrderTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     @TempDir
     private Path directory = Path.of("unset");
@@ -34,9 +34,9 @@ class PendingOrderTest {
             OrderClient client = services.client();
             client.place(new OrderFile.Order("NEXT-1", "bob", Map.of("SKU-011", 2L)));
             String resumed = "gid=order:LEFT-1 resumed: ";
-            Patiently.await(resumed, PATIENCE, () -> log.text().contains(resumed));
+            Patiently.await(resumed, MAX_WAIT, () -> log.text().contains(resumed));
             assertThat(log.text()).contains(resumed + OrderState.ORDER_CONFIRMED);
-            Snapshot stored = client.audit(PATIENCE);
+            Snapshot stored = client.audit(MAX_WAIT);
             assertThat(Ledger.breaches(stored, Set.of("LEFT-1", "NEXT-1"))).isEmpty();
             assertThat(stored.orders()).extracting(OrderRecord::getState).containsOnly(OrderState.ORDER_CONFIRMED);
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Many more orders at once than the order service can place in time. */
 class RushTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static final int ORDERS = TestSize.of(300, 10_000);
 
     private final Map<String, Status> failures = new ConcurrentHashMap<>();
@@ -49,7 +49,7 @@ class RushTest {
                                 .build(),
                         new Answer(orderNo));
             }
-            Patiently.await("all orders have an answer", PATIENCE, () -> ended.get() == ORDERS);
+            Patiently.await("all orders have an answer", MAX_WAIT, () -> ended.get() == ORDERS);
 
             Map<Status.Code, Long> codes =
                     failures.values().stream().collect(Collectors.groupingBy(Status::getCode, Collectors.counting()));
@@ -66,7 +66,7 @@ class RushTest {
                     if (!status.isOk()) { // on a slow machine, an order can miss its deadline
                         assertThat(status.getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
                         OrderFile.Order again = new OrderFile.Order(orderNo, "ann", Map.of(sku(number), 1L));
-                        Patiently.await(orderNo + " is answered", PATIENCE, () -> hasAnswer(client, again));
+                        Patiently.await(orderNo + " is answered", MAX_WAIT, () -> hasAnswer(client, again));
                     }
                     placed.add(orderNo);
                 }

@@ -19,7 +19,7 @@ import java.util.List;
  * cannot be killed.
  */
 final class ServicesHere implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(4);
 
     private final ServicePorts ports = ServicePorts.reserve();
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -119,7 +119,7 @@ final class ServicesHere implements AutoCloseable {
     /** A client of the order service. Waits until both services answer. */
     OrderClient client() {
         OrderClient client = new OrderClient(order(), address());
-        Patiently.await("both services run", PATIENCE, () -> hasProducts(client));
+        Patiently.await("both services run", MAX_WAIT, () -> hasProducts(client));
         return client;
     }
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 class ConfigurationTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     private static String address;
     private static Client etcd;
@@ -119,10 +119,10 @@ class ConfigurationTest {
             for (String value : List.of("L", "malformed", "M")) {
                 put("coordkit/shop/color", value);
                 put("coordkit/shop/size", value);
-                Patiently.await("the value " + value, PATIENCE, () -> seen.contains(value));
+                Patiently.await("the value " + value, MAX_WAIT, () -> seen.contains(value));
             }
             delete("coordkit/shop/size");
-            Patiently.await("the default", PATIENCE, () -> seen.contains("none"));
+            Patiently.await("the default", MAX_WAIT, () -> seen.contains("none"));
             assertThat(seen).containsExactly("L", "malformed", "M", "none");
         }
     }

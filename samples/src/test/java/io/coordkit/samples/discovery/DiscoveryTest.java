@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Registers small gRPC servers in etcd and ZooKeeper, and calls them over a channel that finds them there. */
 @CoordkitServers(own = true)
 class DiscoveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final int SOME = 6;
 
     private static EtcdServer etcd;
@@ -77,14 +77,14 @@ class DiscoveryTest {
         IntStream.range(0, SOME).forEach(call -> {
             var unused = HealthGrpc.newBlockingStub(channel)
                     .withWaitForReady()
-                    .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .withDeadlineAfter(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance());
         });
         return List.of(one.calls() - before, two.calls() - beforeTwo);
     }
 
     private static void awaitCalls(String what, ManagedChannel channel, int toOne, int toTwo) {
-        Patiently.await(what, PATIENCE, () -> calls(channel).equals(List.of(toOne, toTwo)));
+        Patiently.await(what, MAX_WAIT, () -> calls(channel).equals(List.of(toOne, toTwo)));
     }
 
     private ManagedChannel channel(StoreUri uri) {
@@ -133,7 +133,7 @@ class DiscoveryTest {
         Client client = lifetime.owns(
                 Client.builder().endpoints("http://" + etcd.address()).build());
         register(store, one);
-        Patiently.await("a registration", PATIENCE, () -> !entries(client).isEmpty());
+        Patiently.await("a registration", MAX_WAIT, () -> !entries(client).isEmpty());
         assertThat(entries(client)).singleElement().satisfies(entry -> {
             assertThat(entry.getKey()).isEqualTo(bytes("till/" + one.address()));
             assertThat(entry.getValue())

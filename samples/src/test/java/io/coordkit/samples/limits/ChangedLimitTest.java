@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 class ChangedLimitTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     @Command(name = "limited")
     private static final class Limited {
@@ -80,13 +80,13 @@ class ChangedLimitTest {
             assertThat(passes(client)).as("the second call").isFalse();
 
             put(etcd, "off");
-            Patiently.await("calls pass", PATIENCE, () -> passes(client));
+            Patiently.await("calls pass", MAX_WAIT, () -> passes(client));
 
             System.setOut(new PrintStream(log, true, StandardCharsets.UTF_8));
             put(etcd, "fixed-window:none");
             Patiently.await(
                     "the refusal",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> log.toString(StandardCharsets.UTF_8)
                             .contains(
                                     "etcd key coordkit/limited/limit is refused, and the former value stays in use: must"));

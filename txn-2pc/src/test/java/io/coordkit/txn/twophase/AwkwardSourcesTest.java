@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
@@ -59,7 +59,7 @@ class AwkwardSourcesTest {
             XaParticipant<byte[]> other = shop.open(TestShop.participant(
                             XaDatabase.of("shop", source),
                             (db, call, payload) -> db.execute(insert("p" + call.branch())))
-                    .endsAlone(PATIENCE));
+                    .endsAlone(MAX_WAIT));
             TwoPhase coordinator = shop.open(shop.builder(XaDatabase.of("shop", source), true)
                     .home("home")
                     .participant("other", other));
@@ -137,7 +137,7 @@ class AwkwardSourcesTest {
             shop.open(TestShop.participant(XaDatabase.of("shop", shop.source()), (db, call, payload) -> {}));
             Patiently.await(
                     "the purge has run",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> shop.query("SELECT gid FROM guard_old").isEmpty());
             assertThat(shop.query("SELECT gid FROM coordkit_xa_guard")).containsExactly("recent");
         }
@@ -155,7 +155,7 @@ class AwkwardSourcesTest {
                 String waiting =
                         "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()";
                 Patiently.await(
-                        "no session waits", PATIENCE, () -> shop.query(waiting).isEmpty());
+                        "no session waits", MAX_WAIT, () -> shop.query(waiting).isEmpty());
             } finally {
                 operator.rollback();
             }

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,15 +43,15 @@ class DivergenceTest {
         call(participant, "wrong", Operation.CAN_COMMIT, deadline);
         call(participant, "wrong", Operation.PRE_COMMIT, deadline);
         Patiently.await(
-                "both end alone", PATIENCE, () -> participant.endedAlone(2).size() == 2);
-        Patiently.await("one commits", PATIENCE, () -> !shop.items().isEmpty());
+                "both end alone", MAX_WAIT, () -> participant.endedAlone(2).size() == 2);
+        Patiently.await("one commits", MAX_WAIT, () -> !shop.items().isEmpty());
         coordinator.resolve("wrong");
     }
 
     private void assertListedUntilForced() {
         Patiently.await(
                 "it is listed",
-                PATIENCE,
+                MAX_WAIT,
                 () -> !coordinator.admin().needingAttention(9).isEmpty());
         assertThat(coordinator.admin().needingAttention(9)).hasSize(1);
         TxnStatus listed = coordinator.admin().needingAttention(9).get(0);
@@ -67,7 +67,7 @@ class DivergenceTest {
         line = coordinator.inquiries();
         Patiently.await(
                 "both know the decision",
-                PATIENCE,
+                MAX_WAIT,
                 () -> participant.endedAlone(2).stream().allMatch(ending -> ending.decided() != null));
         assertListedUntilForced();
     }

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.assertAborted;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
@@ -52,7 +52,7 @@ class MissingStandbyTest {
         shop.execute("ALTER SYSTEM SET synchronous_standby_names = '" + standby + "'", "SELECT pg_reload_conf()");
         Patiently.await(
                 "commits follow the setting",
-                PATIENCE,
+                MAX_WAIT,
                 () -> Jdbi.create(shop.url()).withHandle(db -> {
                     try (Statement write = db.getConnection().createStatement()) {
                         write.execute("CREATE TABLE probe (id INT); DROP TABLE probe");
@@ -82,7 +82,7 @@ class MissingStandbyTest {
         waitFor("");
         Patiently.await(
                 "the branch is rolled back",
-                PATIENCE,
+                MAX_WAIT,
                 () -> shop.query("SELECT gid FROM pg_prepared_xacts").isEmpty());
         assertThat(shop.items()).isEmpty();
     }
@@ -90,7 +90,7 @@ class MissingStandbyTest {
     private static void assertUnconfirmed(XaParticipant<byte[]> participant, String gid, Operation operation) {
         for (int attempt = 1; attempt <= 2; attempt++) {
             BranchCall call =
-                    TestShop.callOf(gid, operation, attempt, Instant.now().plus(PATIENCE));
+                    TestShop.callOf(gid, operation, attempt, Instant.now().plus(MAX_WAIT));
             assertThatThrownBy(
                             () -> participant.call(call).toCompletableFuture().join())
                     .as("attempt %d of %s", attempt, operation)

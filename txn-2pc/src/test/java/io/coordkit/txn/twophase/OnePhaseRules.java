@@ -35,8 +35,8 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
             throws InterruptedException {
         return coordinator
                 .begin(gid + number)
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(
                         tx -> {
                             insert(tx, "orders", item);
@@ -81,7 +81,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
         for (int run = 1; run <= 2; run++) {
             assertThat(coordinator
                             .begin(gid)
-                            .timeout(PATIENCE)
+                            .timeout(MAX_WAIT)
                             .run(
                                     tx -> "a",
                                     (connection, value) -> execute(connection, "INSERT INTO paid VALUES ('a')")))
@@ -90,14 +90,14 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
             assertThat(paid()).as("by run %s", run).isEqualTo(1);
         }
         assertThatThrownBy(
-                        () -> coordinator.begin(gid + "outer").timeout(PATIENCE).run(tx -> inside(coordinator)))
+                        () -> coordinator.begin(gid + "outer").timeout(MAX_WAIT).run(tx -> inside(coordinator)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(gid + "inner", gid + "outer");
     }
 
     private Outcome<String> inside(TwoPhase coordinator) {
         try {
-            return coordinator.begin(gid + "inner").timeout(PATIENCE).run(tx -> "b", (connection, value) -> {});
+            return coordinator.begin(gid + "inner").timeout(MAX_WAIT).run(tx -> "b", (connection, value) -> {});
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -108,7 +108,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
     }
 
     private static Outcome<String> alone(TwoPhase coordinator, String gid, String item) throws InterruptedException {
-        return coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        return coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             insert(tx, "orders", item);
             return item;
         });
@@ -146,7 +146,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
     }
 
     private static Outcome<String> inTwo(TwoPhase coordinator, String gid, String item) throws InterruptedException {
-        return coordinator.begin(gid).timeout(PATIENCE).awaitPhase2(PATIENCE).run(tx -> {
+        return coordinator.begin(gid).timeout(MAX_WAIT).awaitPhase2(MAX_WAIT).run(tx -> {
             insert(tx, "stock", item);
             insert(tx, "orders", item);
             return item;
@@ -162,7 +162,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
         for (String number : List.of("1", "2")) {
             assertThat(alone(coordinator, gid + number, "a")).isInstanceOf(Outcome.Aborted.class);
         }
-        assertThat(coordinator.begin(gid + "3").timeout(PATIENCE).run(tx -> {
+        assertThat(coordinator.begin(gid + "3").timeout(MAX_WAIT).run(tx -> {
                     insert(tx, "orders", "a");
                     assertThat(coordinator.outcome(gid + "3")).isEmpty();
                     coordinator.resolve(gid + "3"); // as by an operator who does not wait

@@ -64,9 +64,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 abstract class ParticipantCrashCases extends CrashCases {
     private static final int AT_ONCE = 8;
     private static final Duration LEASE = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = LEASE.multipliedBy(30);
+    private static final Duration MAX_WAIT = LEASE.multipliedBy(30);
     /** Long enough for the restart of a server. */
-    private static final Duration HANGS = PATIENCE.multipliedBy(4);
+    private static final Duration HANGS = MAX_WAIT.multipliedBy(4);
 
     private static final Duration SHORT = LEASE.multipliedBy(4);
     private static final Duration LONG = LEASE.multipliedBy(20);
@@ -287,7 +287,7 @@ abstract class ParticipantCrashCases extends CrashCases {
         /** Collects the votes, and decides if all are yes. The coordinator then dies. */
         private void leavePrepared() {
             boolean decides = scenario == Scenario.LEFT_DECIDED;
-            String dead = log.join("dead", decides ? PATIENCE : LEASE).coordinator();
+            String dead = log.join("dead", decides ? MAX_WAIT : LEASE).coordinator();
             TxnOrigin origin = new TxnOrigin(gid, dead, 1, log.now().plusSeconds(3600));
             List<TxnBranch> branches = new ArrayList<>();
             boolean allYes = true;
@@ -341,7 +341,7 @@ abstract class ParticipantCrashCases extends CrashCases {
             long began = System.nanoTime();
             while (!condition.getAsBoolean()) {
                 TooLate.check(
-                        began + PATIENCE.toNanos(),
+                        began + MAX_WAIT.toNanos(),
                         () -> this + ": " + what + "; " + databases().prepared(gid) + " prepared, unfinished "
                                 + coordinator.unfinished(1));
                 Patiently.pause(began);

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static io.coordkit.txn.twophase.TestShop.write;
@@ -96,7 +96,7 @@ class PostgreSqlLazyBeginTest {
         try (Handle other = Jdbi.open(url)) {
             Patiently.await(
                     "another client gets each session in turn",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> other.inTransaction(db -> {
                         assertThat(read(db, LIMITS)).matches(NOT_SET);
                         used.removeIf(read(db, "SELECT pg_backend_pid()")::equals);
@@ -141,7 +141,7 @@ class PostgreSqlLazyBeginTest {
         terminate(process);
         Patiently.await(
                 "the connection counts as unused",
-                PATIENCE,
+                MAX_WAIT,
                 () -> Duration.ofNanos(System.nanoTime() - used).toMillis() > 500);
 
         assertThat(committed(coordinator, "later", "SELECT pg_backend_pid()")).isNotEqualTo(process);
@@ -149,6 +149,6 @@ class PostgreSqlLazyBeginTest {
 
     private void terminate(String process) {
         String sessions = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid = " + process;
-        Patiently.await("the session ends", PATIENCE, () -> shop.query(sessions).isEmpty());
+        Patiently.await("the session ends", MAX_WAIT, () -> shop.query(sessions).isEmpty());
     }
 }

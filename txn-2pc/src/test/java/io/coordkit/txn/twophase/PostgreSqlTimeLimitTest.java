@@ -28,7 +28,7 @@ class PostgreSqlTimeLimitTest {
                         "SET LOCAL " + limit + " = '2s'");
                 Patiently.await(
                         "the server ends the session",
-                        TestShop.PATIENCE,
+                        TestShop.MAX_WAIT,
                         () -> shop.query(session).isEmpty());
                 return "done";
             });

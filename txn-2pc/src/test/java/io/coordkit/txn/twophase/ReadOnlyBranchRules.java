@@ -56,8 +56,8 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
             try {
                 return coordinator
                         .begin(gid)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             tx.readOnly("stock");
                             insert(tx, "orders", "a");
@@ -68,14 +68,14 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
                 throw new IllegalStateException(e);
             }
         });
-        assertThat(asked.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(asked.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         await("orders are prepared", () -> prepared(orders).size() == 1);
         // Waits until its lock is free.
         withConnection(stock, connection -> execute(connection, "UPDATE item SET id = 'changed' WHERE id = 'there'"));
         assertThat(prepared(stock)).isEmpty();
         assertThat(running).isNotDone();
         vote.complete(new BranchReply.ReadOnly());
-        assertThat(running.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(running.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                 .isEqualTo(new Outcome.Committed<>(gid, List.of("there")));
         assertThat(log.find(gid).orElseThrow().branches())
                 .extracting(TxnBranch::participant)
@@ -84,8 +84,8 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
         // Its connection can be used for writes again.
         assertThat(coordinator
                         .begin(gid + "2")
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             insert(tx, "stock", "b");
                             return "written";
@@ -100,8 +100,8 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
         TwoPhase coordinator = coordinator();
         assertThat(coordinator
                         .begin(gid + "1")
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             tx.readOnly("orders");
                             tx.readOnly("stock");
@@ -120,7 +120,7 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
                 return read(tx, "stock", " FOR UPDATE");
             })) {
                 assertThatThrownBy(() ->
-                                coordinator.begin(gid + "2").timeout(PATIENCE).run(refused))
+                                coordinator.begin(gid + "2").timeout(MAX_WAIT).run(refused))
                         .isInstanceOf(TxnException.class)
                         .hasMessageFindingMatch("(?i)read.only");
             }
@@ -129,13 +129,13 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
         } else {
             assertThat(coordinator
                             .begin(gid + "2")
-                            .timeout(PATIENCE)
-                            .awaitPhase2(PATIENCE)
+                            .timeout(MAX_WAIT)
+                            .awaitPhase2(MAX_WAIT)
                             .run(writing))
                     .isInstanceOf(Outcome.Committed.class);
             assertThat(items(stock)).as("it stands or falls with the rest").containsExactly("a", "there");
         }
-        assertThat(coordinator.begin(gid + "3").timeout(PATIENCE).run(tx -> {
+        assertThat(coordinator.begin(gid + "3").timeout(MAX_WAIT).run(tx -> {
                     tx.connection("stock");
                     assertThatThrownBy(() -> tx.readOnly("stock"))
                             .isInstanceOf(IllegalStateException.class)
@@ -164,7 +164,7 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
     void X44_whoOnlyReads_needsNoDatabaseToDecide() throws Exception {
         FragileProcess process = new FragileProcess(new Point("nowhere", false, Victim.MESSAGE), 0);
         TwoPhase coordinator = inOnePhase(process);
-        assertThat(coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        assertThat(coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                     tx.readOnly("orders");
                     return read(tx, "orders", "");
                 }))

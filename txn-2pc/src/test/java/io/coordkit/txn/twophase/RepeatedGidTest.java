@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static io.coordkit.txn.twophase.TestShop.write;
@@ -63,16 +63,16 @@ class RepeatedGidTest {
 
         Outcome<Void> first = coordinator.runOnce(
                 "one",
-                PATIENCE,
+                MAX_WAIT,
                 () -> run(coordinator, "one", tx -> {
                     for (String gid : List.of("one", "two")) {
-                        assertThatThrownBy(() -> coordinator.runOnce(gid, PATIENCE, never))
+                        assertThatThrownBy(() -> coordinator.runOnce(gid, MAX_WAIT, never))
                                 .isInstanceOf(IllegalStateException.class);
                     }
                     return write(tx, insert("a"));
                 }));
 
-        assertThat(first).isInstanceOf(Outcome.Committed.class).isEqualTo(coordinator.runOnce("one", PATIENCE, never));
+        assertThat(first).isInstanceOf(Outcome.Committed.class).isEqualTo(coordinator.runOnce("one", MAX_WAIT, never));
         assertThat(shop.items()).containsExactly("a");
     }
 
@@ -80,7 +80,7 @@ class RepeatedGidTest {
     @ValueSource(booleans = {false, true})
     void aGidThatTccHasCommitted_isNotReportedAsCommitted(boolean onePhase) throws Exception {
         TwoPhase coordinator = shop.coordinator(shop.source(), onePhase);
-        Instant deadline = shop.log().now().plus(PATIENCE);
+        Instant deadline = shop.log().now().plus(MAX_WAIT);
         shop.log()
                 .decide(
                         new TxnProposal("one", Decision.COMMIT, deadline, "gone/1", List.of()),
@@ -90,7 +90,7 @@ class RepeatedGidTest {
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"), insert("a"))), "'tcc'");
         assertOtherWork(coordinator.begin("one").run(tx -> "only own writes", (connection, value) -> {}), "'tcc'");
-        assertOtherWork(() -> coordinator.runOnce("one", PATIENCE, () -> fail("the work has run")), "'tcc'");
+        assertOtherWork(() -> coordinator.runOnce("one", MAX_WAIT, () -> fail("the work has run")), "'tcc'");
         coordinator.resolve("one"); // with one phase, the database now has an outcome too
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
 
@@ -120,7 +120,7 @@ class RepeatedGidTest {
             run(coordinator, "three", tx -> tx.enlist("sale", new byte[0])).orElseThrow();
             return run(coordinator, "three", tx -> write(tx, insert("c")));
         };
-        assertOtherWork(() -> coordinator.runOnce("three", PATIENCE, overtaken), "[sale] instead of [shop]");
+        assertOtherWork(() -> coordinator.runOnce("three", MAX_WAIT, overtaken), "[sale] instead of [shop]");
 
         assertThat(shop.items()).containsExactly("a");
     }

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
@@ -43,7 +43,7 @@ class SchemaSettingTest {
                     TwoPhaseCoordinator.builder().log(shop.log()).onePhase().database(database, schema));
             XaParticipant<byte[]> participant =
                     shop.open(TestShop.participant(database, (db, call, payload) -> db.execute(insert("b")))
-                            .endsAlone(PATIENCE)
+                            .endsAlone(MAX_WAIT)
                             .schema(schema));
             run(coordinator, shop.name() + "-1", tx -> write(tx, insert("a")));
             for (Operation each : List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT, Operation.CONFIRM)) {

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class SilentServerTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final TxnLog log = SqlTxnLog.using(database());
 
@@ -91,7 +91,7 @@ class SilentServerTest {
     }
 
     private static Outcome<String> write(TwoPhase coordinator, String gid) throws InterruptedException {
-        return coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        return coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             try (Statement statement = tx.connection("shop").createStatement()) {
                 statement.execute("INSERT INTO coordkit_xa_resource VALUES ('" + gid + "', 'x')");
             }
@@ -146,11 +146,11 @@ class SilentServerTest {
                 .maxAttempts(2)
                 .participant("stock", votesOnly)
                 .open()) {
-            assertThat(coordinator.begin("last").timeout(PATIENCE).run(tx -> tx.enlist("stock", new byte[0])))
+            assertThat(coordinator.begin("last").timeout(MAX_WAIT).run(tx -> tx.enlist("stock", new byte[0])))
                     .isInstanceOf(Outcome.Committed.class);
             Patiently.await(
                     "the last attempt",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> !coordinator.admin().needingAttention(1).isEmpty());
         } finally {
             System.setErr(before);
@@ -161,7 +161,7 @@ class SilentServerTest {
     }
 
     private static void awaitUnfinished(TwoPhase coordinator, String... gids) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (!coordinator.unfinished(10).stream().map(TxnStatus::gid).toList().equals(List.of(gids))) {
             TooLate.check(end, "unfinished %s", coordinator.unfinished(10));
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
@@ -184,7 +184,7 @@ class SilentServerTest {
                 .database(XaDatabase.of("shop", source))
                 .open()) {
             assertThat(write(coordinator, "undone")).isInstanceOf(Outcome.Committed.class);
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + MAX_WAIT.toNanos();
             while (coordinator.admin().needingAttention(10).isEmpty()) {
                 TooLate.check(end, "it needs attention");
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class SilentStartTest {
     private static final Duration ANSWER = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     private final TxnLog log = SqlTxnLog.using(embedded());
     private final JdbcDataSource notes = embedded();
@@ -83,7 +83,7 @@ class SilentStartTest {
         return TwoPhaseCoordinator.builder()
                 .log(log)
                 .name("only")
-                .lease(PATIENCE)
+                .lease(MAX_WAIT)
                 .scanEvery(Duration.ofMillis(100))
                 .database(shop().withAnswerTimeout(ANSWER))
                 .database(XaDatabase.of("embedded", notes))
@@ -120,7 +120,7 @@ class SilentStartTest {
 
     private static Outcome<Integer> write(TwoPhase coordinator, String database, String table, String gid)
             throws InterruptedException {
-        return coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        return coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             try (Statement statement = tx.connection(database).createStatement()) {
                 return statement.executeUpdate("INSERT INTO " + table + " VALUES ('" + gid + "')");
             }
@@ -128,7 +128,7 @@ class SilentStartTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     @Test

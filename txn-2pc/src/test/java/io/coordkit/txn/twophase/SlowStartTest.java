@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class SlowStartTest {
     private static final Duration LEASE = Duration.ofMillis(500);
     private static final Duration SLOW = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     /** More transactions than are claimed at once. */
     private static final int LEFT = 600;
 
@@ -76,7 +76,7 @@ class SlowStartTest {
                 .lease(LEASE)
                 .database(XaDatabase.of("shop", slow(shop)).withMaxConnections(4))
                 .open()) {
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + MAX_WAIT.toNanos();
             while (!coordinator.unfinished(1).isEmpty()) {
                 TooLate.check(end, "unfinished %s", coordinator.unfinished(1));
                 LockSupport.parkNanos(Duration.ofMillis(20).toNanos());

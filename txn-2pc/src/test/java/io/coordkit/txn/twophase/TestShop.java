@@ -42,7 +42,7 @@ import org.jdbi.v3.core.Jdbi;
 
 /** A new database with the table {@code item}, and a transaction log. Closes what a test has opened on them. */
 final class TestShop implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     enum Kind {
         H2,
@@ -104,7 +104,7 @@ final class TestShop implements AutoCloseable {
     /** A coordinator that knows the database as "shop". */
     TwoPhaseCoordinator.Builder builder(XaDatabase database, boolean onePhase) {
         TwoPhaseCoordinator.Builder builder =
-                TwoPhaseCoordinator.builder().log(log).lease(PATIENCE).database(database);
+                TwoPhaseCoordinator.builder().log(log).lease(MAX_WAIT).database(database);
         return onePhase ? builder.onePhase() : builder;
     }
 
@@ -131,7 +131,7 @@ final class TestShop implements AutoCloseable {
     }
 
     static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body) throws InterruptedException {
-        return coordinator.begin(gid).timeout(PATIENCE).awaitPhase2(PATIENCE).run(body);
+        return coordinator.begin(gid).timeout(MAX_WAIT).awaitPhase2(MAX_WAIT).run(body);
     }
 
     /**
@@ -179,7 +179,7 @@ final class TestShop implements AutoCloseable {
     }
 
     static BranchReply call(BranchEndpoint participant, String gid, Operation operation) {
-        return call(participant, gid, operation, Instant.now().plus(PATIENCE));
+        return call(participant, gid, operation, Instant.now().plus(MAX_WAIT));
     }
 
     static BranchReply call(BranchEndpoint participant, String gid, Operation operation, Instant deadline) {

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TwoPhaseBankTest {
     private static final long FUNDS = (long) BankTeller.BANKS * BankTeller.ACCOUNTS * BankTeller.FUNDS;
     private static final Duration ROUND = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     @TempDir
     private Path directory = Path.of("unset");
@@ -128,7 +128,7 @@ class TwoPhaseBankTest {
                     .replace(servers.get(bank).address(), links.get(bank).address()));
         }
         ChildJvm teller = ChildJvm.start(BankTeller.class, output, arguments.toArray(String[]::new));
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (Files.readAllLines(output).stream().noneMatch(line -> line.endsWith(" Committed"))) {
             TooLate.check(end, "%s is at work", output);
             pause(100);
@@ -217,7 +217,7 @@ class TwoPhaseBankTest {
                 }
                 pause(1_000);
             }
-            long latest = System.nanoTime() + PATIENCE.toNanos();
+            long latest = System.nanoTime() + MAX_WAIT.toNanos();
             while (!lines().contains("audit " + FUNDS)) {
                 TooLate.check(latest, "a sum is taken while it runs");
                 pause(100);
@@ -254,7 +254,7 @@ class TwoPhaseBankTest {
         try (TxnLog log = FileTxnLog.open(directory.resolve("log"));
                 TwoPhase coordinator = BankTeller.open(log, banks)) {
             while (!coordinator.unfinished(1).isEmpty() || isAnythingPrepared(banks)) {
-                TooLate.check(began + PATIENCE.toNanos(), "unfinished %s", coordinator.unfinished(3));
+                TooLate.check(began + MAX_WAIT.toNanos(), "unfinished %s", coordinator.unfinished(3));
                 pause(50);
             }
             took = Duration.ofNanos(System.nanoTime() - began).toMillis();

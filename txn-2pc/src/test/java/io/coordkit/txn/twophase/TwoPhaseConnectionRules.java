@@ -32,7 +32,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
     @Test
     void X14_whatTheBodyMayNotDo() throws Exception {
         TwoPhase coordinator = coordinator();
-        assertThat(coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        assertThat(coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                     assertThatThrownBy(() -> tx.connection("orders").commit()).isInstanceOf(SQLException.class);
                     assertThatThrownBy(() -> tx.connection("nowhere"))
                             .isInstanceOf(IllegalArgumentException.class)
@@ -118,7 +118,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
         String endless = sleep(orders.source());
         connect(coordinator);
         CompletableFuture<String> atWork = new CompletableFuture<>();
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         Outcome<String> outcome = coordinator
                 .begin(gid)
                 .timeout(Duration.ofSeconds(2))
@@ -137,7 +137,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
                     return "value";
                 });
         TooLate.check(end, "an answer, which is %s", outcome);
-        assertThat(atWork.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("ended");
+        assertThat(atWork.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("ended");
         return outcome;
     }
 
@@ -151,8 +151,8 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
         try {
             Outcome<String> unused = coordinator
                     .begin("kept-" + UUID.randomUUID())
-                    .timeout(PATIENCE)
-                    .awaitPhase2(PATIENCE)
+                    .timeout(MAX_WAIT)
+                    .awaitPhase2(MAX_WAIT)
                     .run(tx -> {
                         if (readOnly) {
                             tx.readOnly("orders");
@@ -168,8 +168,8 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
         String next = "next-" + UUID.randomUUID();
         assertThat(coordinator
                         .begin(next)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             insert(tx, "orders", next);
                             kept.requireUseless();
@@ -198,7 +198,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
 
     /** Writes on the kept connection until that is refused, and returns the refusal. */
     private static Exception straggle(Connection kept, String prefix, AtomicInteger written) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (System.nanoTime() - end < 0) {
             try {
                 execute(kept, "INSERT INTO item VALUES ('" + prefix + written.get() + "')");
@@ -225,7 +225,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
                 await("it writes", () -> written.get() > 0 || refused.isDone());
             });
             run(coordinator, gid + round + "next", !fails, tx -> insert(tx, "orders", prefix + "next"));
-            assertThat(refused.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(refused.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                     .isInstanceOf(SQLException.class)
                     .hasMessageContaining(gid + round);
             Predicate<String> isNext = item -> item.endsWith("next");
@@ -247,8 +247,8 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
         try {
             assertThat(coordinator
                             .begin(gid)
-                            .timeout(PATIENCE)
-                            .awaitPhase2(PATIENCE)
+                            .timeout(MAX_WAIT)
+                            .awaitPhase2(MAX_WAIT)
                             .run(tx -> {
                                 writing.by(tx);
                                 if (fails) {

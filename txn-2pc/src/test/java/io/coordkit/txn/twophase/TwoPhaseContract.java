@@ -48,7 +48,7 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
     void X1_bothAreWritten_andNothingStaysPrepared() throws Exception {
         TwoPhase coordinator = coordinator();
         Outcome<String> outcome =
-                coordinator.begin(gid).timeout(PATIENCE).awaitPhase2(PATIENCE).run(TwoPhaseFixture::both);
+                coordinator.begin(gid).timeout(MAX_WAIT).awaitPhase2(MAX_WAIT).run(TwoPhaseFixture::both);
         assertThat(outcome).isEqualTo(new Outcome.Committed<>(gid, "done"));
         assertThat(items(orders)).containsExactly("a", "c");
         assertThat(items(stock)).containsExactly("b");
@@ -61,8 +61,8 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         TwoPhase coordinator = coordinator();
         Outcome<Integer> outcome = coordinator
                 .begin(gid)
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     Jdbi jdbi = ((XaTransaction) tx).jdbi(orders);
                     jdbi.useTransaction(handle -> handle.execute("INSERT INTO item VALUES ('a')"));
@@ -78,12 +78,12 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
     @InSurroundings
     void X3_aBodyThatFails_leavesNothing() throws Exception {
         TwoPhase coordinator = coordinator();
-        assertThatThrownBy(() -> coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        assertThatThrownBy(() -> coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                     both(tx);
                     throw new IllegalArgumentException("no");
                 }))
                 .hasMessage("no");
-        assertThatThrownBy(() -> coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        assertThatThrownBy(() -> coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                     both(tx);
                     throw new SQLException("checked");
                 }))
@@ -94,8 +94,8 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         // The locks are free, too.
         assertThat(coordinator
                         .begin(gid)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(TwoPhaseFixture::both))
                 .isInstanceOf(Outcome.Committed.class);
         assertThat(items(orders)).containsExactly("a", "c");
@@ -114,7 +114,7 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
                 },
                 task -> new Thread(task).start());
         TwoPhase coordinator = open(builder("first").participant("remote", unwilling));
-        Outcome<String> outcome = coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        Outcome<String> outcome = coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             both(tx);
             return tx.enlist("remote", new byte[0]);
         });
@@ -134,11 +134,11 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         TwoPhase coordinator = coordinator();
         assertThat(coordinator
                         .begin(gid)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(TwoPhaseFixture::both))
                 .isInstanceOf(Outcome.Committed.class);
-        Outcome<String> again = coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        Outcome<String> again = coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             insert(tx, "orders", "again");
             return "again";
         });
@@ -159,14 +159,14 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         TwoPhase coordinator = coordinator();
         Outcome<String> outcome = coordinator
                 .begin(gid)
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     insert(tx, "orders", "outer");
                     try {
                         assertThat(coordinator
                                         .begin("inner-" + gid)
-                                        .timeout(PATIENCE)
+                                        .timeout(MAX_WAIT)
                                         .run(inner -> {
                                             insert(inner, "orders", "inner");
                                             return 1;
@@ -184,12 +184,12 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
     @Test
     void X8_whatFailsInside_isNotCommittedByTheOther_thoughItsBodyGoesOn() throws Exception {
         TwoPhase coordinator = coordinator();
-        assertThatThrownBy(() -> coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        assertThatThrownBy(() -> coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                     insert(tx, "stock", "outer");
                     try {
                         return coordinator
                                 .begin("inner-" + gid)
-                                .timeout(PATIENCE)
+                                .timeout(MAX_WAIT)
                                 .run(inner -> {
                                     insert(inner, "orders", "half");
                                     throw new IllegalArgumentException("no more");
@@ -212,7 +212,7 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         TwoPhase coordinator = coordinator();
         XAConnection other = orders.source().getXAConnection();
         try (Deadlock deadlock = new Deadlock(other.getConnection())) {
-            Outcome<String> outcome = coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+            Outcome<String> outcome = coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                 insert(tx, "orders", "rolled back");
                 SQLException failure = deadlock.strike(tx.connection("orders"));
                 assertThat(Stream.iterate(failure, Objects::nonNull, SQLException::getNextException))
@@ -243,7 +243,7 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
     @Test
     void X57_aBodyThatCatchesAFailure_isCommittedAsAWhole_orNotAtAll() throws Exception {
         TwoPhase coordinator = coordinator();
-        Outcome<String> outcome = coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        Outcome<String> outcome = coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             insert(tx, "stock", gid);
             insert(tx, "orders", gid);
             try {
@@ -272,8 +272,8 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         opened.add(0, twoPhase);
 
         twoPhase.begin(gid)
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     List<Callable<Object>> threads = new ArrayList<>();
                     for (int i = 0; i < 4; i++) {
@@ -297,7 +297,7 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         assertThat(List.of(items(orders), items(stock))).containsExactly(List.of("order"), List.of("piece"));
 
         TwoPhaseTransaction ended = twoPhase.begin(gid + "-alone")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> {
                     execute(tx.connection("orders"), "INSERT INTO item VALUES ('alone')");
                     return tx;

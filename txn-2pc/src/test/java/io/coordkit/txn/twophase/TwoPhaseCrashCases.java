@@ -73,7 +73,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
 
     private static final int AT_ONCE = 8;
     private static final Duration LEASE = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = LEASE.multipliedBy(30);
+    private static final Duration MAX_WAIT = LEASE.multipliedBy(30);
     private static final Point NOWHERE = new Point("nothing", false, Victim.MESSAGE);
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Map<String, Set<String>> PASSED = new ConcurrentHashMap<>();
@@ -357,7 +357,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                     process.awaitServer();
                     began = System.nanoTime();
                 }
-                TooLate.check(began + PATIENCE.toNanos(), "%s: it ends", this);
+                TooLate.check(began + MAX_WAIT.toNanos(), "%s: it ends", this);
                 Patiently.pause(began);
             }
         }
@@ -375,7 +375,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             try (TwoPhase successor = open("successor", immortal)) {
                 while (!isSettled(successor)) {
                     TooLate.check(
-                            began + PATIENCE.toNanos(),
+                            began + MAX_WAIT.toNanos(),
                             () -> this + ": " + prepared() + " prepared, unfinished " + successor.unfinished(1));
                     Patiently.pause(began);
                 }

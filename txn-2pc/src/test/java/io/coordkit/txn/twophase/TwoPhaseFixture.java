@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 /** The two databases, the log and the coordinators for the rules of {@link TwoPhaseContract}. */
 abstract class TwoPhaseFixture {
     static final Duration SECOND = Duration.ofSeconds(1);
-    static final Duration PATIENCE = SECOND.multipliedBy(20);
+    static final Duration MAX_WAIT = SECOND.multipliedBy(20);
 
     /**
      * Coordinators keep this lease although the machine pauses. Otherwise their own scans would abort transactions that
@@ -185,7 +185,7 @@ abstract class TwoPhaseFixture {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     boolean isFinished(TwoPhase coordinator) {
@@ -216,8 +216,8 @@ abstract class TwoPhaseFixture {
     static void connect(TwoPhase coordinator) throws InterruptedException {
         assertThat(coordinator
                         .begin("connect")
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             execute(tx.connection("orders"), "SELECT 1");
                             return "connected";

@@ -53,7 +53,7 @@ abstract class TwoPhaseRecoveryRules extends TwoPhaseConnectionRules {
     @Test
     void X10_whatALivingCoordinatorHasPrepared_isLeftAloneUntilItsDeadline() throws Exception {
         TwoPhase living = open(builder("living"));
-        living.begin("any").timeout(PATIENCE).run(tx -> "joins the log");
+        living.begin("any").timeout(MAX_WAIT).run(tx -> "joins the log");
         String coordinator = log.join("other", Duration.ofMinutes(1)).coordinator();
         Instant deadline = log.now().plusSeconds(10);
         leavePrepared(orders, coordinator, deadline, true);
@@ -99,13 +99,13 @@ abstract class TwoPhaseRecoveryRules extends TwoPhaseConnectionRules {
         List<TwoPhase> coordinators = new ArrayList<>();
         for (String pod : List.of("orders-7d9c5b6d4f-x2x9k", "orders-7d9c5b6d4f-x2x9j")) {
             coordinators.add(open(builder(pod)
-                    .lease(PATIENCE)
+                    .lease(MAX_WAIT)
                     .home("order-service-production")
                     .participant("remote", slow)));
         }
         for (TwoPhase coordinator : coordinators) {
             String own = gid + coordinators.indexOf(coordinator);
-            Outcome<String> outcome = coordinator.begin(own).timeout(PATIENCE).run(tx -> {
+            Outcome<String> outcome = coordinator.begin(own).timeout(MAX_WAIT).run(tx -> {
                 insert(tx, "orders", own);
                 tx.enlist("remote", new byte[0]);
                 return own;

@@ -69,7 +69,7 @@ abstract class TwoPhaseStartRules extends TwoPhaseFixture {
                     .database(XaDatabase.of("stock", downWhile(down, stock.source())));
             TwoPhase coordinator = open(onePhase ? parts.onePhase() : parts);
             String number = gid + onePhase;
-            assertThatThrownBy(() -> coordinator.begin(number).timeout(PATIENCE).run(TwoPhaseFixture::both))
+            assertThatThrownBy(() -> coordinator.begin(number).timeout(MAX_WAIT).run(TwoPhaseFixture::both))
                     .isInstanceOf(TxnException.class)
                     .hasMessageContaining("stock");
             await(
@@ -94,8 +94,8 @@ abstract class TwoPhaseStartRules extends TwoPhaseFixture {
         try {
             return coordinator
                             .begin(gid)
-                            .timeout(PATIENCE)
-                            .awaitPhase2(PATIENCE)
+                            .timeout(MAX_WAIT)
+                            .awaitPhase2(MAX_WAIT)
                             .run(TwoPhaseFixture::both)
                     instanceof Outcome.Committed;
         } catch (TxnException notYet) {

@@ -36,11 +36,11 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
                             return "late";
                         }))
                 .isInstanceOf(TxnException.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(PATIENCE);
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(MAX_WAIT);
         assertThat(coordinator
                         .begin(gid)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             insert(tx, "orders", "late");
                             return "done";
@@ -57,19 +57,19 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
         CountDownLatch written = new CountDownLatch(1);
         long began = System.nanoTime();
         new Thread(() -> slow.completeAsync(() -> sleepy(coordinator, sleep, written), Runnable::run)).start();
-        if (!written.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!written.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new TooLate("The timeout passed before the statement began", null);
         }
         assertThat(slow.<Object>handle((outcome, failure) -> outcome == null ? failure : outcome)
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                        .get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOfAny(TxnException.class, CompletionException.class, Outcome.Aborted.class);
         assertThat(Duration.ofNanos(System.nanoTime() - began))
                 .as("it was under way until then")
                 .isGreaterThanOrEqualTo(SECOND.multipliedBy(2));
         assertThat(coordinator
                         .begin(gid)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             insert(tx, "orders", "late");
                             return "done";
@@ -94,14 +94,14 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
 
     @Test
     void X6_aBodyThatHasWaitedTooLongForItsConnection_doesNotGetIt() throws Exception {
-        orders = orders.withMaxConnections(1).withPatience(PATIENCE);
+        orders = orders.withMaxConnections(1).withPatience(MAX_WAIT);
         TwoPhase coordinator = coordinator();
         CountDownLatch wanted = new CountDownLatch(1);
         CompletableFuture<Outcome<String>> second = new CompletableFuture<>();
         assertThat(coordinator
                         .begin(gid)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             insert(tx, "orders", "first");
                             Thread other = new Thread(
@@ -112,7 +112,7 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
                             return "done";
                         }))
                 .isInstanceOf(Outcome.Committed.class);
-        assertThatThrownBy(() -> second.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> second.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
                 .hasMessageContaining("run out of time");
         assertThat(items(orders)).containsExactly("first");
     }

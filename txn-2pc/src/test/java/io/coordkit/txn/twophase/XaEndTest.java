@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static io.coordkit.txn.twophase.TestShop.write;
@@ -67,7 +67,7 @@ class XaEndTest {
         CountDownLatch ends = new CountDownLatch(2);
         AfterEnd meet = () -> {
             ends.countDown();
-            assertThat(ends.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(ends.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         };
         TwoPhase coordinator = coordinator(watched(shop.source(), meet), watched(other.source(), meet));
 
@@ -134,7 +134,7 @@ class XaEndTest {
         String uncommitted = "SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED";
         Patiently.await(
                 "the rollback",
-                PATIENCE,
+                MAX_WAIT,
                 () -> Jdbi.create(shop.url()).withHandle(db -> {
                     db.execute(uncommitted);
                     return db.select("SELECT id FROM item WHERE id = ?", item)

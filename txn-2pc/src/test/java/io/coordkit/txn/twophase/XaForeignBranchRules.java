@@ -68,7 +68,7 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
                 ? CompletableFuture.failedStage(new IOException("it is down"))
                 : shop.call(call));
         isDown.set(true);
-        assertThat(coordinator.begin(gid).timeout(PATIENCE).run(tx -> {
+        assertThat(coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
                     try (Statement statement = tx.connection("own").createStatement()) {
                         statement.execute("INSERT INTO item VALUES ('own')");
                     }
@@ -193,7 +193,7 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
         XaParticipant<String> participant = open();
         CompletableFuture<BranchReply> tried =
                 participant.call(call(Operation.TRY, "slow", 1)).toCompletableFuture();
-        assertThat(working.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(working.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(codeOf(ask(participant, Operation.TRY, "b", 1))).isEqualTo(BranchReply.Code.PAYLOAD_MISMATCH);
         assertThat(tried).isNotDone();
         await("it is cancelled", () -> isDone(participant, Operation.CANCEL, "slow"));
@@ -259,7 +259,7 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
         }
         outcome = new InquiryReply.Confirm(1);
 
-        XaParticipant<String> upgraded = assertTimeout(PATIENCE, () -> open());
+        XaParticipant<String> upgraded = assertTimeout(MAX_WAIT, () -> open());
 
         await("it is committed", () -> prepared() == 0);
         assertThat(askedAs).containsOnly("");

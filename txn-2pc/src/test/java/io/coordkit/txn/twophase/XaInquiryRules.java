@@ -78,7 +78,7 @@ abstract class XaInquiryRules extends XaParticipantFixture {
         opened.add(end::countDown);
         XaParticipant<String> participant = open(builder -> builder.asks("silent", inquiry -> new CompletableFuture<>())
                 .asks("blocked", inquiry -> {
-                    Patiently.await("the test ends", PATIENCE.multipliedBy(3), () -> end.getCount() == 0);
+                    Patiently.await("the test ends", MAX_WAIT.multipliedBy(3), () -> end.getCount() == 0);
                     return new CompletableFuture<>();
                 })
                 .asks("broken", inquiry -> {

@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase;
 
-import static io.coordkit.txn.twophase.TestShop.PATIENCE;
+import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,7 +60,7 @@ class XaLocksTest {
         XaParticipant<byte[]> participant = open(locks, Duration.ZERO, holds::add);
         assertThat(call(participant, "first", vote)).isEqualTo(new BranchReply.Done());
 
-        try (Hold later = locks.mutex("a").acquire(PATIENCE)) {
+        try (Hold later = locks.mutex("a").acquire(MAX_WAIT)) {
             assertThat(holds).hasSize(1).allMatch(hold -> hold.token() < later.token());
             assertThat(call(participant, "second", vote))
                     .isInstanceOfSatisfying(
@@ -75,9 +75,9 @@ class XaLocksTest {
     void lostLock_rollsTheWorkBack() {
         try (LockClient brief =
                 store.connect(LockOptions.DEFAULTS.withTtl(Duration.ofSeconds(1)), CoordObserver.NONE)) {
-            XaParticipant<byte[]> participant = open(brief, PATIENCE, hold -> {
+            XaParticipant<byte[]> participant = open(brief, MAX_WAIT, hold -> {
                 store.forget("a");
-                Patiently.await("the lock is lost", PATIENCE, () -> !hold.isHeld());
+                Patiently.await("the lock is lost", MAX_WAIT, () -> !hold.isHeld());
             });
 
             assertThatThrownBy(() -> call(participant, "lost", Operation.TRY))

@@ -119,7 +119,7 @@ abstract class XaParticipantContract extends ThreePhaseRules {
         XaParticipant<String> participant = open();
         CompletableFuture<BranchReply> tried =
                 participant.call(call(Operation.TRY, "slow", 1)).toCompletableFuture();
-        assertThat(working.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(working.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         await("it is cancelled", () -> isDone(participant, Operation.CANCEL, "slow"));
         assertThatThrownBy(tried::join).hasMessageContaining(gid);
         assertThat(prepared()).isZero();
@@ -134,7 +134,7 @@ abstract class XaParticipantContract extends ThreePhaseRules {
         CompletableFuture<BranchReply> tried =
                 participant.call(call(Operation.TRY, "stuck", 1)).toCompletableFuture();
         try {
-            assertThat(working.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(working.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             await("its row is free again", () -> {
                 try {
                     execute("DELETE FROM item WHERE id = 'free'");
@@ -166,8 +166,8 @@ abstract class XaParticipantContract extends ThreePhaseRules {
             for (String payload : List.of("a", "no")) {
                 Outcome<String> outcome = coordinator
                         .begin(gid + payload)
-                        .timeout(PATIENCE)
-                        .awaitPhase2(PATIENCE)
+                        .timeout(MAX_WAIT)
+                        .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             try (Statement statement = tx.connection("own").createStatement()) {
                                 statement.execute("INSERT INTO coordkit_xa_resource VALUES ('" + payload + "', 'b')");
@@ -200,7 +200,7 @@ abstract class XaParticipantContract extends ThreePhaseRules {
 
     @Test
     void X42_aCancelThatComesBeforeTheVote_isNotFollowedByIt() throws Exception {
-        database = database.withMaxConnections(1).withPatience(PATIENCE);
+        database = database.withMaxConnections(1).withPatience(MAX_WAIT);
         XaParticipant<String> participant = openForThreePhases();
         BranchCall first = call(gid + "1", "1", Operation.CAN_COMMIT, 1, "home", "first/1", "a");
         assertThat(ask(participant, first)).isEqualTo(new BranchReply.Done());
@@ -210,7 +210,7 @@ abstract class XaParticipantContract extends ThreePhaseRules {
         assertThatThrownBy(() -> ask(participant, Operation.CANCEL, "b", 1)).hasMessageContaining("still at work");
         assertThat(ask(participant, call(gid + "1", "1", Operation.CANCEL, 1, "home", "first/1", "a")))
                 .isEqualTo(new BranchReply.Done());
-        assertThat(codeOf(waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))).isEqualTo(BranchReply.Code.LATE_TRY);
+        assertThat(codeOf(waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))).isEqualTo(BranchReply.Code.LATE_TRY);
         assertThat(prepared()).isZero();
         assertThat(items()).isZero();
     }

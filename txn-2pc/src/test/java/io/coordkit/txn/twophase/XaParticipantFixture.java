@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /** The database, the participants and the calls for the rules of {@link XaParticipantContract}. */
 abstract class XaParticipantFixture {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration MAX_WAIT = Duration.ofSeconds(20);
     static final Duration ALONE = Duration.ofMillis(500);
 
     final String gid = "gid-" + UUID.randomUUID();
@@ -206,7 +206,7 @@ abstract class XaParticipantFixture {
     }
 
     static BranchReply ask(XaParticipant<String> participant, BranchCall call) throws Exception {
-        return participant.call(call).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return participant.call(call).toCompletableFuture().get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Whether the call was done. False also if it must be repeated. */
@@ -219,7 +219,7 @@ abstract class XaParticipantFixture {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     /** Waits long enough for a branch to end by itself, if it does that. */

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * it is made in advance, with a long timeout.
  */
 final class FirstCall {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /** Makes the call when this class is loaded. */
     private static final class Once {
@@ -47,7 +47,7 @@ final class FirstCall {
                 .build();
         try {
             TxnOrigin origin = new TxnOrigin("home", "first/1", 1, Instant.now());
-            return GrpcParticipants.endpoint(channel, Access.open(), PATIENCE)
+            return GrpcParticipants.endpoint(channel, Access.open(), MAX_WAIT)
                     .call(new BranchCall("gid", "1", "any", Operation.TRY, 1, origin, Payload.of(new byte[0]), ""))
                     .toCompletableFuture()
                     .join();

@@ -18,7 +18,7 @@ final class Loopback implements AutoCloseable {
     static final Access ACCESS = Access.secret("a-secret-of-the-tests");
 
     /** For an answer. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final Server server;
     private final ManagedChannel channel;
@@ -47,7 +47,7 @@ final class Loopback implements AutoCloseable {
 
     /** The client's endpoint. Closing it closes the server and what is behind it. */
     BranchEndpoint client(Runnable closeBehind) {
-        return GrpcEndpoint.onGivenChannel(channel, ACCESS, CallLimit.exactly(PATIENCE), () -> {
+        return GrpcEndpoint.onGivenChannel(channel, ACCESS, CallLimit.exactly(MAX_WAIT), () -> {
             close();
             closeBehind.run();
         });

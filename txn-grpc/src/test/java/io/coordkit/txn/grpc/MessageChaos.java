@@ -46,7 +46,7 @@ import org.jdbi.v3.core.Jdbi;
 abstract class MessageChaos {
     private static final int CLIENTS = 16;
     private static final int COUNTERS = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     /** How long a participant repeats a call that deadlocks. */
     private static final Duration RETRY_TIME = ofSeconds(10);
 
@@ -154,7 +154,7 @@ abstract class MessageChaos {
     }
 
     private static void awaitSettled(TxnLog log, GuardedParticipant guarded) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (!log.unfinished(1).isEmpty() || !guarded.reservations(1).isEmpty()) {
             TooLate.check(
                     end, "nothing unfinished, nothing suspended: %s, %s", log.unfinished(3), guarded.reservations(3));

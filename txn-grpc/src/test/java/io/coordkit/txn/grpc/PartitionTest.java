@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("slow")
 class PartitionTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(90);
     private static final Duration ALONE = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
     private static final int ATTEMPTS = 5;
@@ -196,7 +196,7 @@ class PartitionTest {
      */
     private Outcome<String> transferCutAfter(Operation operation, UnaryOperator<TwoPhaseCall> kind)
             throws InterruptedException {
-        assertThat(transfer("before", PATIENCE, 0, call -> kind.apply(call).awaitPhase2(PATIENCE)))
+        assertThat(transfer("before", MAX_WAIT, 0, call -> kind.apply(call).awaitPhase2(MAX_WAIT)))
                 .isInstanceOf(Outcome.Committed.class);
         near.questions.cut();
         far.questions.cut();
@@ -214,7 +214,7 @@ class PartitionTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     private TxnStatus standing() {
@@ -223,7 +223,7 @@ class PartitionTest {
 
     @Test
     void withoutACut_threePhaseCommitMovesTheMoney() throws Exception {
-        assertThat(transfer("transfer", PATIENCE, 10, call -> call.threePhase().awaitPhase2(PATIENCE)))
+        assertThat(transfer("transfer", MAX_WAIT, 10, call -> call.threePhase().awaitPhase2(MAX_WAIT)))
                 .isInstanceOf(Outcome.Committed.class);
         assertThat(near.amount()).isEqualTo(90);
         assertThat(far.amount()).isEqualTo(110);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** What counts as an answer to a saga or a message, and what counts as their request. */
 class SagasAndMessagesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final SagaCall CALL = SagaCall.of("r1", "ship", "order/17", "checkout", "stock", Instant.EPOCH);
     private static final Settings SETTINGS = new Settings("endpoints.", Map.of());
 
@@ -40,7 +40,7 @@ class SagasAndMessagesTest {
 
     private static SagaEndpoint saga(Loopback server) {
         return new GrpcSagaEndpointProvider()
-                .usingForSagas(server.channel(), SETTINGS, PATIENCE)
+                .usingForSagas(server.channel(), SETTINGS, MAX_WAIT)
                 .orElseThrow();
     }
 
@@ -84,10 +84,10 @@ class SagasAndMessagesTest {
         };
         try (Loopback server = new Loopback(foreign)) {
             new GrpcDestinationProvider()
-                    .using(server.channel(), SETTINGS, PATIENCE)
+                    .using(server.channel(), SETTINGS, MAX_WAIT)
                     .orElseThrow()
                     .close();
-            Destination destination = GrpcMessages.destination(server.channel(), Access.open(), PATIENCE);
+            Destination destination = GrpcMessages.destination(server.channel(), Access.open(), MAX_WAIT);
             destination.deliver(Message.of("m1", "billing", null, new byte[0])); // the channel is still open
             assertThatThrownBy(() -> destination.deliver(Message.of("m2", "billing", null, new byte[0])))
                     .hasMessageContaining("does not count");
@@ -98,7 +98,7 @@ class SagasAndMessagesTest {
     void aSaga_neverReachesAParticipantOfTcc() {
         BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
         try (Loopback server = new Loopback(GrpcParticipants.service(Map.of("stock", willing), Access.open()));
-                SagaEndpoint saga = GrpcSagas.endpoint(server.channel(), Access.open(), PATIENCE)) {
+                SagaEndpoint saga = GrpcSagas.endpoint(server.channel(), Access.open(), MAX_WAIT)) {
             assertThatThrownBy(() -> saga.act(CALL).toCompletableFuture().join())
                     .hasMessageContaining("UNIMPLEMENTED");
         }

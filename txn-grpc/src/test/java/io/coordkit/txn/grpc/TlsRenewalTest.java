@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TlsRenewalTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private static boolean answers(BranchEndpoint endpoint) {
         TxnOrigin origin =
-                new TxnOrigin("orders", "coordinator/1", 1, Instant.now().plus(PATIENCE));
+                new TxnOrigin("orders", "coordinator/1", 1, Instant.now().plus(MAX_WAIT));
         return endpoint.call(
                         new BranchCall("g", "1", "stock", Operation.CONFIRM, 1, origin, Payload.of(new byte[0]), ""))
                 .handle((reply, failure) -> failure == null)
@@ -68,7 +68,7 @@ class TlsRenewalTest {
 
                 Files.copy(files.ca(), ca, REPLACE_EXISTING);
 
-                Patiently.await("an answer", PATIENCE, () -> answers(endpoint));
+                Patiently.await("an answer", MAX_WAIT, () -> answers(endpoint));
             } finally {
                 server.shutdownNow();
             }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 class TwoPhaseOverGrpcTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     private final JdbcDataSource own = database();
     private final JdbcDataSource remote = database();
@@ -110,8 +110,8 @@ class TwoPhaseOverGrpcTest {
     private Outcome<String> sell(String item) throws InterruptedException {
         return coordinator
                 .begin("gid-" + item)
-                .timeout(PATIENCE.multipliedBy(3))
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT.multipliedBy(3))
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     write(tx.connection("own").createStatement(), item);
                     return tx.enlist("shop", item.getBytes(StandardCharsets.UTF_8));
@@ -153,9 +153,9 @@ class TwoPhaseOverGrpcTest {
                         Payload.of("left".getBytes(StandardCharsets.UTF_8)),
                         ""))
                 .toCompletableFuture()
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(reply).isEqualTo(new BranchReply.Done());
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (coordinator.outcome("left").isEmpty()) {
             TooLate.check(end, "it has asked");
             LockSupport.parkNanos(Duration.ofMillis(10).toNanos());

@@ -53,7 +53,7 @@ class BusyServerTest {
                     .toList();
             Patiently.await(
                     "the refusals",
-                    Calls.PATIENCE,
+                    Calls.MAX_WAIT,
                     () -> tries.stream().filter(CompletableFuture::isDone).count() >= 18);
 
             assertThat(tries)
@@ -83,11 +83,11 @@ class BusyServerTest {
                 Tcc tcc = TccCoordinator.builder()
                         .log(log)
                         .home("orders")
-                        .logTimeout(Calls.PATIENCE)
-                        .callTimeout(Calls.PATIENCE)
+                        .logTimeout(Calls.MAX_WAIT)
+                        .callTimeout(Calls.MAX_WAIT)
                         .participant("stock", client)
                         .open()) {
-            Outcome<String> outcome = tcc.begin("slow").timeout(Calls.PATIENCE).run(tx -> {
+            Outcome<String> outcome = tcc.begin("slow").timeout(Calls.MAX_WAIT).run(tx -> {
                 tx.call(ParticipantType.of("stock", Codec.text()), "book");
                 return "sold";
             });

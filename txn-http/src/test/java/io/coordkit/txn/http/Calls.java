@@ -32,7 +32,7 @@ import java.util.logging.Logger;
 final class Calls {
     static final String SECRET = "the-same-secret-on-both-sides";
     static final HttpAccess ACCESS = HttpAccess.secret(SECRET);
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     static final TxnOrigin ORIGIN = new TxnOrigin("orders", "shop/7#a1b2", 1, Instant.ofEpochMilli(1_800_000_000_000L));
     static final BranchCall TRY = call(Operation.TRY, "");
@@ -68,11 +68,11 @@ final class Calls {
     }
 
     static BranchEndpoint participant(URI url, Map<String, ?> settings) {
-        return new HttpEndpointProvider().open(url, settings(settings), PATIENCE.multipliedBy(2));
+        return new HttpEndpointProvider().open(url, settings(settings), MAX_WAIT.multipliedBy(2));
     }
 
     static InquiryEndpoint inquiries(URI url) {
-        return new RemoteLog(HttpEndpoints.sender(url, settings(Map.of("secret", SECRET)), PATIENCE.multipliedBy(2)));
+        return new RemoteLog(HttpEndpoints.sender(url, settings(Map.of("secret", SECRET)), MAX_WAIT.multipliedBy(2)));
     }
 
     static TxnServer serve(TxnHandler handler) {
@@ -84,7 +84,7 @@ final class Calls {
     }
 
     static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Returns the failure of a stage that must fail. */

@@ -92,12 +92,12 @@ class ChaosTest {
                 String gid = (i % 10 == 0 ? Shop.UNPAID : i % 10 < 3 ? "hurried" : "plain") + i;
                 // With little time, tries and cancels overtake each other.
                 Duration timeout =
-                        gid.startsWith("hurried") ? Duration.ofMillis(1 + random.nextInt(40)) : Calls.PATIENCE;
+                        gid.startsWith("hurried") ? Duration.ofMillis(1 + random.nextInt(40)) : Calls.MAX_WAIT;
                 runs.add(() -> Shop.order(kit.tcc(), gid, timeout));
             }
             List<Outcome<String>> outcomes = Crowd.share(runs, CLIENTS, Duration.ofMinutes(10));
 
-            Patiently.await("no message is under way", Calls.PATIENCE, () -> underWay.get() == 0);
+            Patiently.await("no message is under way", Calls.MAX_WAIT, () -> underWay.get() == 0);
             shop.awaitNoReservation();
             for (Outcome<String> outcome : outcomes) {
                 boolean committed = kit.tcc().resolve(outcome.gid()).state().isCommit();

@@ -1,7 +1,7 @@
 package io.coordkit.txn.http;
 
 import static io.coordkit.txn.http.Calls.DONE;
-import static io.coordkit.txn.http.Calls.PATIENCE;
+import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static io.coordkit.txn.http.Calls.TRY;
 import static io.coordkit.txn.http.Calls.failure;
 import static io.coordkit.txn.http.Calls.get;
@@ -83,7 +83,7 @@ class ConnectionsTest {
         try (RawServer silent = new RawServer((request, connection) -> used.add(connection))) {
             BranchEndpoint client = participant(silent.url());
             CompletionStage<BranchReply> running = client.call(TRY);
-            Patiently.await("the call has arrived", PATIENCE, () -> !used.isEmpty());
+            Patiently.await("the call has arrived", MAX_WAIT, () -> !used.isEmpty());
             client.close();
             client.close();
             assertThat(failure(running)).hasMessageContaining("is closed");
@@ -129,7 +129,7 @@ class ConnectionsTest {
     void aLongRetryAfter_failsTheRepeatAsBusy_andDelaysNoOtherRequest() throws Exception {
         try (RawServer server = busyOnce("999999999999999999");
                 BranchEndpoint client =
-                        new HttpEndpointProvider().open(server.url(), Calls.settings(Map.of()), PATIENCE)) {
+                        new HttpEndpointProvider().open(server.url(), Calls.settings(Map.of()), MAX_WAIT)) {
             var cancel = Calls.call(Operation.CANCEL, "");
             assertThat(failure(client.call(cancel))).hasMessageContaining("429");
             assertThat(failure(client.call(cancel))).isInstanceOf(ParticipantBusyException.class);

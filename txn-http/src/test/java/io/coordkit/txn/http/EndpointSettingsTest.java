@@ -3,7 +3,7 @@ package io.coordkit.txn.http;
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.ANY_PORT;
 import static io.coordkit.txn.http.Calls.DONE;
-import static io.coordkit.txn.http.Calls.PATIENCE;
+import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static io.coordkit.txn.http.Calls.SECRET;
 import static io.coordkit.txn.http.Calls.TRY;
 import static io.coordkit.txn.http.Calls.get;
@@ -79,7 +79,7 @@ class EndpointSettingsTest {
     void aClientThatCouldLoseOrLeakTheSecret_isRefused() {
         assertRefused(HTTPS, with(HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL)), "redirects");
         assertRefused(HTTPS, with(HttpClient.newBuilder().authenticator(new Authenticator() {})), "Authenticator");
-        assertThatThrownBy(() -> new HttpEndpointProvider().using(HttpClient.newHttpClient(), Settings.NONE, PATIENCE))
+        assertThatThrownBy(() -> new HttpEndpointProvider().using(HttpClient.newHttpClient(), Settings.NONE, MAX_WAIT))
                 .hasMessageContaining("has no address");
     }
 
@@ -91,7 +91,7 @@ class EndpointSettingsTest {
             // Only the client's proxy leads to a server that answers.
             try (RawServer closing = new RawServer((request, connection) -> connection.close())) {
                 for (int i = 0; i < 2; i++) {
-                    try (BranchEndpoint client = new HttpEndpointProvider().open(closing.url(), settings, PATIENCE)) {
+                    try (BranchEndpoint client = new HttpEndpointProvider().open(closing.url(), settings, MAX_WAIT)) {
                         assertThat(get(client.call(TRY))).isEqualTo(DONE);
                         assertThat(client.mayBlock()).isFalse();
                     }

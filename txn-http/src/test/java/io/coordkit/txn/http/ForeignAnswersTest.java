@@ -2,7 +2,7 @@ package io.coordkit.txn.http;
 
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.INQUIRY;
-import static io.coordkit.txn.http.Calls.PATIENCE;
+import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static io.coordkit.txn.http.Calls.SECRET;
 import static io.coordkit.txn.http.Calls.TRY;
 import static io.coordkit.txn.http.Calls.failure;
@@ -187,7 +187,7 @@ class ForeignAnswersTest {
         HttpClient own = HttpClient.newHttpClient();
         try (BranchEndpoint hurried = HttpEndpoints.participant(proxy.url(), ACCESS, own, Duration.ofMillis(300))) {
             // On a busy machine, a call can time out before it has reached the server.
-            Patiently.await("a connection is closed", PATIENCE, () -> {
+            Patiently.await("a connection is closed", MAX_WAIT, () -> {
                 assertUnknown(hurried.call(TRY), "No complete answer from " + proxy.url() + " within PT0.3S");
                 return closed.get();
             });

@@ -65,7 +65,7 @@ class JdkServerTest extends ServerCases {
         try (BranchEndpoint client = Calls.participant(url);
                 InquiryEndpoint log = Calls.inquiries(url)) {
             CompletionStage<BranchReply> waiting = client.call(Calls.TRY);
-            Patiently.await("the call has arrived", Calls.PATIENCE, () -> !service.received.isEmpty());
+            Patiently.await("the call has arrived", Calls.MAX_WAIT, () -> !service.received.isEmpty());
             assertThat(Calls.get(log.ask(Calls.INQUIRY))).isEqualTo(new InquiryReply.Undecided());
             late.complete(TryReply.of(Calls.DONE));
             assertThat(Calls.get(waiting)).isEqualTo(Calls.DONE);

@@ -28,7 +28,7 @@ class OpenInquiriesTest {
             var answers = Stream.generate(() -> log.ask(Calls.INQUIRY))
                     .limit(INQUIRIES)
                     .toList();
-            Patiently.await("the first inquiries", Calls.PATIENCE, () -> arrived.get() >= RemoteLog.MOST_OPEN);
+            Patiently.await("the first inquiries", Calls.MAX_WAIT, () -> arrived.get() >= RemoteLog.MOST_OPEN);
             assertThat(tooMany.await(1, TimeUnit.SECONDS))
                     .as("more inquiries than the limit")
                     .isFalse();

@@ -31,7 +31,7 @@ final class RawHttp {
 
     static Socket connect(URI url) throws IOException {
         Socket socket = new Socket(url.getHost(), url.getPort());
-        socket.setSoTimeout((int) Calls.PATIENCE.toMillis());
+        socket.setSoTimeout((int) Calls.MAX_WAIT.toMillis());
         return socket;
     }
 

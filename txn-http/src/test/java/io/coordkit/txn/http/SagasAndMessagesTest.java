@@ -40,7 +40,7 @@ class SagasAndMessagesTest {
             .withDestinations(Map.<String, Destination>of("billing", received::add));
 
     private static SagaEndpoint saga(URI url) {
-        return new HttpSagaEndpointProvider().openForSagas(url, SETTINGS, Calls.PATIENCE);
+        return new HttpSagaEndpointProvider().openForSagas(url, SETTINGS, Calls.MAX_WAIT);
     }
 
     @Test
@@ -49,7 +49,7 @@ class SagasAndMessagesTest {
         try (RawServer server = new RawServer(
                         (request, socket) -> RawHttp.write(socket, RawHttp.message(String.valueOf(head.get()), "")));
                 SagaEndpoint saga = saga(server.url());
-                var destination = new HttpDestinationProvider().open(server.url(), SETTINGS, Calls.PATIENCE)) {
+                var destination = new HttpDestinationProvider().open(server.url(), SETTINGS, Calls.MAX_WAIT)) {
             String acted =
                     "HTTP/1.1 200 OK\ncoordkit-answer: done\ncoordkit-operation: act\ncoordkit-run: r1\ncoordkit-step: ship";
             for (String wrong : List.of(

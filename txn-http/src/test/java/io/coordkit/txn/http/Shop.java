@@ -111,7 +111,7 @@ final class Shop implements AutoCloseable {
     void awaitNoReservation() {
         Patiently.await(
                 "no reservation is open",
-                Calls.PATIENCE.multipliedBy(2),
+                Calls.MAX_WAIT.multipliedBy(2),
                 () -> participants.values().stream()
                         .allMatch(participant -> participant.reservations(1).isEmpty()));
     }
@@ -121,7 +121,7 @@ final class Shop implements AutoCloseable {
         List<Effects.Effect> all = new ArrayList<>();
         Patiently.await(
                 "each try of " + gid + " has an end",
-                Calls.PATIENCE,
+                Calls.MAX_WAIT,
                 () -> { // a late try may have just arrived
                     all.clear();
                     all.addAll(effects.of(gid));

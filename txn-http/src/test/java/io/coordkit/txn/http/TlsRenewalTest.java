@@ -2,7 +2,7 @@ package io.coordkit.txn.http;
 
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.ANY_PORT;
-import static io.coordkit.txn.http.Calls.PATIENCE;
+import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -84,7 +84,7 @@ class TlsRenewalTest {
             assertThat(shownBy(server)).isEqualTo("CN=server");
 
             Files.writeString(key, renewedKey());
-            Patiently.await("the renewal", PATIENCE, () -> shownBy(server).equals("CN=client"));
+            Patiently.await("the renewal", MAX_WAIT, () -> shownBy(server).equals("CN=client"));
         }
     }
 
@@ -98,7 +98,7 @@ class TlsRenewalTest {
             assertThat(shownBy(server)).isEqualTo("CN=server");
 
             Files.writeString(key, renewedCertificate() + renewedKey());
-            Patiently.await("the renewal", PATIENCE, () -> shownBy(server).equals("CN=client"));
+            Patiently.await("the renewal", MAX_WAIT, () -> shownBy(server).equals("CN=client"));
         }
     }
 

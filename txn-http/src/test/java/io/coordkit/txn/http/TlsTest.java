@@ -3,8 +3,8 @@ package io.coordkit.txn.http;
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.ANY_PORT;
 import static io.coordkit.txn.http.Calls.DONE;
+import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static io.coordkit.txn.http.Calls.ORIGIN;
-import static io.coordkit.txn.http.Calls.PATIENCE;
 import static io.coordkit.txn.http.Calls.SECRET;
 import static io.coordkit.txn.http.Calls.TRY;
 import static io.coordkit.txn.http.Calls.failure;
@@ -79,8 +79,8 @@ class TlsTest {
                 BranchEndpoint deadCoordinator = participant(https(server), tls(""))) {
             orders.answerFrom(kit.tcc());
 
-            String paid = Shop.order(kit.tcc(), "order/1#a%20", PATIENCE).orElseThrow();
-            assertThat(Shop.order(kit.tcc(), Shop.UNPAID, PATIENCE))
+            String paid = Shop.order(kit.tcc(), "order/1#a%20", MAX_WAIT).orElseThrow();
+            assertThat(Shop.order(kit.tcc(), Shop.UNPAID, MAX_WAIT))
                     .isInstanceOfSatisfying(
                             Outcome.Aborted.class,
                             aborted -> assertThat(aborted.reason()).endsWith("Kart ge\u00e7ersiz"));

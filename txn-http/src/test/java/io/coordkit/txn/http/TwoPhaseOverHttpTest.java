@@ -2,8 +2,8 @@ package io.coordkit.txn.http;
 
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.DONE;
+import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static io.coordkit.txn.http.Calls.ORIGIN;
-import static io.coordkit.txn.http.Calls.PATIENCE;
 import static io.coordkit.txn.http.Calls.get;
 import static io.coordkit.txn.http.Calls.participant;
 import static io.coordkit.txn.http.Calls.payload;
@@ -68,9 +68,9 @@ class TwoPhaseOverHttpTest {
                 TwoPhase coordinator = TwoPhaseCoordinator.builder()
                         .log(SqlTxnLog.using(database()))
                         .home("orders")
-                        .lease(PATIENCE.multipliedBy(5))
-                        .logTimeout(PATIENCE)
-                        .callTimeout(PATIENCE)
+                        .lease(MAX_WAIT.multipliedBy(5))
+                        .logTimeout(MAX_WAIT)
+                        .callTimeout(MAX_WAIT)
                         .participant("stock", client)
                         .open()) {
             orders.answerFrom(coordinator);
@@ -79,7 +79,7 @@ class TwoPhaseOverHttpTest {
                             new BranchCall("left", "1", "stock", Operation.TRY, 1, dead, payload("pear"), ""))))
                     .isEqualTo(DONE);
             Patiently.await(
-                    "it has asked", PATIENCE, () -> coordinator.outcome("left").isPresent());
+                    "it has asked", MAX_WAIT, () -> coordinator.outcome("left").isPresent());
 
             assertThat(order(coordinator, "pear")).as("the same row is free").isInstanceOf(Outcome.Committed.class);
             assertThat(order(coordinator, "none")).isInstanceOf(Outcome.Aborted.class);
@@ -96,8 +96,8 @@ class TwoPhaseOverHttpTest {
     private static Outcome<String> order(TwoPhase coordinator, String item) throws InterruptedException {
         return coordinator
                 .begin(item)
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> tx.enlist("stock", item.getBytes(UTF_8)));
     }
 }

@@ -104,8 +104,8 @@ class WireFormatTest {
     void theCallsOfASagaAndAMessage_areThoseOfThePage() throws Exception {
         SagaCall call = SagaCall.of("5f0c9a7e", "ship", "order/17", "checkout", "shipping", Calls.ORIGIN.deadline());
         HttpClient http = HttpClient.newHttpClient();
-        try (SagaEndpoint saga = HttpEndpoints.sagaParticipant(tap.url(), ACCESS, http, Calls.PATIENCE);
-                var destination = HttpEndpoints.destination(tap.url(), ACCESS, http, Calls.PATIENCE)) {
+        try (SagaEndpoint saga = HttpEndpoints.sagaParticipant(tap.url(), ACCESS, http, Calls.MAX_WAIT);
+                var destination = HttpEndpoints.destination(tap.url(), ACCESS, http, Calls.MAX_WAIT)) {
             get(saga.act(call.withRequest(payload("2 apples"))));
             get(saga.forget("shipping", List.of("5f0c9a7e", "b81d0c33")));
             assertThat(seen.remove(3)).contains("answer: done\n", "operation: forget\n");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Accounts with few rights, and the isolation levels that {@link OutboxSurroundingsTest} leaves out. */
 @Tag("variant")
 class AccountsAndIsolationTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final List<String> received = new CopyOnWriteArrayList<>();
 
@@ -62,7 +62,7 @@ class AccountsAndIsolationTest {
             outbox.deliverTo("mail", message -> received.add(message.read(Codec.text())));
             for (String table : List.of("coordkit_outbox", "coordkit_outbox_key", "coordkit_inbox")) {
                 Patiently.await(
-                        "an empty " + table, PATIENCE, () -> Database.run(owner, "SELECT COUNT(*) FROM " + table) == 0);
+                        "an empty " + table, MAX_WAIT, () -> Database.run(owner, "SELECT COUNT(*) FROM " + table) == 0);
             }
             assertThat(received).containsExactly("good");
         }
@@ -99,7 +99,7 @@ class AccountsAndIsolationTest {
             }
             open.rollback();
 
-            Patiently.await("the deliveries", PATIENCE, () -> received.size() >= 50);
+            Patiently.await("the deliveries", MAX_WAIT, () -> received.size() >= 50);
             assertThat(received).hasSize(50).doesNotHaveDuplicates().doesNotContain("rolled back");
         } finally {
             threads.shutdownNow();

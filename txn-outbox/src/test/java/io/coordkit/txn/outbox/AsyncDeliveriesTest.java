@@ -144,7 +144,7 @@ class AsyncDeliveriesTest extends Deliveries {
         outbox.inTransaction(connection -> IntStream.range(0, 3)
                 .mapToObj(i -> outbox.send("mail", "good", new byte[0]))
                 .toList());
-        assertThat(claimed).succeedsWithin(PATIENCE).isEqualTo(claims);
+        assertThat(claimed).succeedsWithin(MAX_WAIT).isEqualTo(claims);
     }
 
     @Test

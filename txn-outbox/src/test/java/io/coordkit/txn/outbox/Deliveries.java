@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** What the tests of failing deliveries need. Each test has a database of its own. */
 abstract class Deliveries {
-    static final Duration PATIENCE = Duration.ofSeconds(25);
+    static final Duration MAX_WAIT = Duration.ofSeconds(25);
 
     /** The keys of the messages that have arrived. */
     final List<String> arrived = new CopyOnWriteArrayList<>();
@@ -80,7 +80,7 @@ abstract class Deliveries {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     /** Takes that time, and ignores interrupts. */

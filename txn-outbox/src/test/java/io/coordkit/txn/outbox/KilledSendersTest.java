@@ -39,7 +39,7 @@ class KilledSendersTest {
     private static final int WRITERS = 8;
     private static final int PER_TRANSACTION = 5;
     private static final Duration LEASE = Duration.ofSeconds(TestSize.of(1, 3));
-    private static final Duration PATIENCE = Duration.ofMinutes(TestSize.of(3, 15));
+    private static final Duration MAX_WAIT = Duration.ofMinutes(TestSize.of(3, 15));
 
     static List<Database> databases() {
         return TestSize.isFull() ? List.of(Database.POSTGRESQL, Database.MARIADB) : List.of(Database.POSTGRESQL);
@@ -83,7 +83,7 @@ class KilledSendersTest {
 
             for (int fault = 0; fault < faults; fault++) {
                 long share = (fault + 1L) * messages / (faults + 2);
-                Patiently.await("progress", PATIENCE, () -> Database.run(pool, "SELECT SUM(n) FROM applied") >= share);
+                Patiently.await("progress", MAX_WAIT, () -> Database.run(pool, "SELECT SUM(n) FROM applied") >= share);
                 System.out.println("Fault " + (fault + 1) + " after " + share + " messages");
                 int victim = random.nextInt(senders.size());
                 if (fault % 2 == 0) {
@@ -100,7 +100,7 @@ class KilledSendersTest {
             }
             Patiently.await(
                     "an empty outbox",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> outbox.admin().messages("bank", null, "", 1).isEmpty());
 
             assertThat(Database.run(pool, "SELECT SUM(n) FROM applied")).isEqualTo(messages);
@@ -111,7 +111,7 @@ class KilledSendersTest {
                     + Database.run(pool, "SELECT SUM(seen - 1) FROM coordkit_inbox"));
 
             senders.get(0).tell("return from main");
-            assertThat(senders.get(0).waitFor(PATIENCE))
+            assertThat(senders.get(0).waitFor(MAX_WAIT))
                     .as("an exit without close")
                     .hasValue(0);
         } finally {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The application's code or the database misbehaves. */
 class MishapsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /** Kotlin and Lombok let the work throw any exception. */
     @Test
@@ -52,7 +52,7 @@ class MishapsTest {
 
             Patiently.await(
                     "the failure",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> outbox.admin().show(id).orElseThrow().failures() > 0);
             assertThat(outbox.admin().show(id).orElseThrow().lastError()).contains("send failed", "bad address");
         }
@@ -70,7 +70,7 @@ class MishapsTest {
 
             Patiently.await(
                     "the failure or a repeat",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> calls.get() > 1
                             || outbox.admin().show(id).orElseThrow().failures() > 0);
             assertThat(outbox.admin().show(id).orElseThrow().lastError()).contains("UnprintableException");
@@ -101,7 +101,7 @@ class MishapsTest {
                         .open()) {
             outbox.deliverTo("mail", message -> {});
 
-            Patiently.await("the next measurement", PATIENCE, () -> queries.get() >= 2);
+            Patiently.await("the next measurement", MAX_WAIT, () -> queries.get() >= 2);
         }
     }
 
@@ -117,7 +117,7 @@ class MishapsTest {
                         .open()) {
             outbox.deliverTo("mail", message -> {});
 
-            Patiently.await("two measurements", PATIENCE, () -> measured.get() >= 2);
+            Patiently.await("two measurements", MAX_WAIT, () -> measured.get() >= 2);
         }
     }
 

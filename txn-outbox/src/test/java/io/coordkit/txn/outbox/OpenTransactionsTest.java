@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The outbox's background work neither waits for the application's open transactions, nor disturbs them. */
 class OpenTransactionsTest {
     /** Shorter than MariaDB's wait for a locked row. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     Database database() {
         return Database.MARIADB;
@@ -41,7 +41,7 @@ class OpenTransactionsTest {
             try (outbox) {
                 Patiently.await(
                         "the purge",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> Database.run(pool, "SELECT SUM(key_hash) FROM coordkit_outbox_key") == 2);
             }
         }
@@ -63,9 +63,9 @@ class OpenTransactionsTest {
             new Thread(waiting).start();
             String waits = "SELECT COUNT(*) FROM information_schema.processlist WHERE db = DATABASE()"
                     + " AND info LIKE 'INSERT%' AND time >= 1";
-            Patiently.await("the wait for the key", PATIENCE, () -> Database.run(pool, waits) == 1);
+            Patiently.await("the wait for the key", MAX_WAIT, () -> Database.run(pool, waits) == 1);
             first.rollback();
-            assertThat(waiting).succeedsWithin(PATIENCE);
+            assertThat(waiting).succeedsWithin(MAX_WAIT);
 
             other.createStatement().execute("SET innodb_lock_wait_timeout = 1");
             outbox.send(other, "mail", null, new byte[0]);
@@ -96,7 +96,7 @@ class OpenTransactionsTest {
 
             outbox.deliverTo("mail", message -> first.complete(message.read(Codec.text())));
 
-            assertThat(first).succeedsWithin(PATIENCE).isEqualTo("committed");
+            assertThat(first).succeedsWithin(MAX_WAIT).isEqualTo("committed");
             assertThat(level).isEqualTo(Connection.TRANSACTION_READ_UNCOMMITTED);
         }
     }

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the contract leaves open: settings, events, traces, the purge of keys, and costs. */
 class SqlOutboxTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
     private final List<Message> received = new CopyOnWriteArrayList<>();
@@ -71,7 +71,7 @@ class SqlOutboxTest {
                             .doesNotThrowAnyException());
             Patiently.await(
                     "all events",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> Stream.of(
                                     OutboxEvent.Sent.class,
                                     OutboxEvent.Failed.class,
@@ -80,7 +80,7 @@ class SqlOutboxTest {
                             .allMatch(kind -> events.stream().anyMatch(kind::isInstance)));
             assertThat(traces).containsExactly(TRACE, TRACE);
             Patiently.await(
-                    "the purge", PATIENCE, () -> Database.run(pool, "SELECT COUNT(*) FROM coordkit_outbox_key") == 0);
+                    "the purge", MAX_WAIT, () -> Database.run(pool, "SELECT COUNT(*) FROM coordkit_outbox_key") == 0);
         }
     }
 
@@ -124,7 +124,7 @@ class SqlOutboxTest {
             for (int i = 0; i <= 5; i++) {
                 Patiently.await(
                         "the delivery",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> Database.run(pool, "SELECT COUNT(*) FROM coordkit_outbox") == 5000);
                 costs.add(statements.getAndSet(0));
                 String key = "k" + i + " is free";
@@ -145,11 +145,11 @@ class SqlOutboxTest {
                 .open()) {
             outbox.deliverTo("many", message -> delivered.incrementAndGet());
             outbox.inTransaction(connection -> outbox.send("many", null, new byte[0]));
-            Patiently.await("the only poll", PATIENCE, () -> delivered.get() == 1);
+            Patiently.await("the only poll", MAX_WAIT, () -> delivered.get() == 1);
             outbox.inTransaction(connection -> IntStream.range(0, keys)
                     .mapToObj(i -> outbox.send("many", null, new byte[0]))
                     .toList());
-            Patiently.await("all messages", PATIENCE, () -> delivered.get() > keys);
+            Patiently.await("all messages", MAX_WAIT, () -> delivered.get() > keys);
         }
     }
 

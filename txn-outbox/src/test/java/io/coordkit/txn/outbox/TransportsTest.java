@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class TransportsTest {
     private static final String SECRET = "the-same-secret-on-both-sides";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Message MESSAGE = Message.of("m1", "billing", null, new byte[0]);
 
     private final String scheme;
@@ -88,7 +88,7 @@ class TransportsTest {
     }
 
     private Destination client(URI uri, String secret) {
-        return client(uri, secret, PATIENCE.multipliedBy(2));
+        return client(uri, secret, MAX_WAIT.multipliedBy(2));
     }
 
     private Destination client(URI uri, String secret, Duration limit) {
@@ -152,7 +152,7 @@ class TransportsTest {
             }
             Patiently.await(
                     "an error about the secret",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> outbox.admin()
                             .show(sent.get(0))
                             .orElseThrow()
@@ -163,7 +163,7 @@ class TransportsTest {
         try (Coordkit sender = fromSettings(database, uri, SECRET)) {
             Patiently.await(
                     "an empty outbox",
-                    PATIENCE.multipliedBy(2),
+                    MAX_WAIT.multipliedBy(2),
                     () -> sender.outbox()
                             .admin()
                             .messages("billing", null, "", 1)
@@ -255,7 +255,7 @@ class TransportsTest {
         mayEnd.countDown();
 
         Patiently.await(
-                "the acknowledgement", PATIENCE, () -> outbox.admin().show(id).isEmpty());
+                "the acknowledgement", MAX_WAIT, () -> outbox.admin().show(id).isEmpty());
     }
 
     @Test
@@ -271,7 +271,7 @@ class TransportsTest {
         closings.push(senders::shutdownNow);
         closings.push(() -> mayEnd.complete(true));
         Future<Throwable> first = senders.submit(() -> catchThrowable(() -> client.deliver(MESSAGE)));
-        Patiently.await("the call", PATIENCE, () -> !received.isEmpty());
+        Patiently.await("the call", MAX_WAIT, () -> !received.isEmpty());
         Future<Throwable> repeat = senders.submit(() -> catchThrowable(() -> client.deliver(MESSAGE.withAttempt(2))));
 
         assertThat(first.get(1, TimeUnit.MINUTES)).isInstanceOf(ParticipantBusyException.class);

@@ -41,7 +41,7 @@ abstract class ServedContract extends GuardedContract {
     static final String SECRET = "the-same-secret-on-both-sides";
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final ParticipantType<String, byte[]> STOCK =
             ParticipantType.of("stock", Codec.text(), Codec.bytes());
     private static final SagaStep<String, byte[]> RESERVE = remote("step");
@@ -141,7 +141,7 @@ abstract class ServedContract extends GuardedContract {
 
     private void awaitRows(SagaRun saga, String... rows) {
         Patiently.await(
-                "the rows " + List.of(rows), PATIENCE, () -> guardRows(saga).equals(List.of(rows)));
+                "the rows " + List.of(rows), MAX_WAIT, () -> guardRows(saga).equals(List.of(rows)));
     }
 
     @Test
@@ -149,13 +149,13 @@ abstract class ServedContract extends GuardedContract {
         Sagas sagas = sagasFromSettings(served(STOCK), SECRET);
 
         SagaRun stuck = sagas.start(ORDER, run + "-stuck", "then");
-        assertThat(stuck.await(PATIENCE).needsAttention()).isTrue();
+        assertThat(stuck.await(MAX_WAIT).needsAttention()).isTrue();
         SagaRun refused = sagas.start(ORDER, run + "-refused", "pivot");
         SagaRun done = sagas.start(ORDER, run + "-done", "none");
 
-        assertThat(refused.await(PATIENCE).state()).isEqualTo(SagaState.COMPENSATED);
+        assertThat(refused.await(MAX_WAIT).state()).isEqualTo(SagaState.COMPENSATED);
         assertThat(refused.status().businessCode()).isEqualTo("sold-out");
-        assertThat(done.await(PATIENCE).state()).isEqualTo(SagaState.COMPLETED);
+        assertThat(done.await(MAX_WAIT).state()).isEqualTo(SagaState.COMPLETED);
         assertThat(done.result(RESERVE).orElseThrow()).hasSize(36);
         awaitRows(refused, "pivot 2 ended", "step 3 ended");
         awaitRows(done, "pivot 1 ended", "step 1 ended", "then 1 ended");
@@ -174,7 +174,7 @@ abstract class ServedContract extends GuardedContract {
 
         SagaRun saga = sagas.start(ORDER, run, "none");
 
-        assertThat(saga.await(PATIENCE).needsAttention()).isTrue();
+        assertThat(saga.await(MAX_WAIT).needsAttention()).isTrue();
         assertThat(saga.status().state()).isEqualTo(SagaState.RUNNING);
         assertThat(sagas.admin().show(run).orElseThrow().lastError())
                 .contains("secret")

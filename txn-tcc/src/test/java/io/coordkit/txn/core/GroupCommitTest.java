@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Decisions that arrive during a force share the next force. */
 class GroupCommitTest {
     private static final int THREADS = 16;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final List<Thread> threads = new ArrayList<>();
@@ -33,7 +33,7 @@ class GroupCommitTest {
     }
 
     private static void awaitWaiting(Thread thread) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (!isWaitingForAnswer(thread)) {
             TooLate.check(end, "it waits for its answer");
             LockSupport.parkNanos(100_000);
@@ -54,7 +54,7 @@ class GroupCommitTest {
             int before = disk.forces();
             disk.hold(hold);
             decide(log, "first");
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            long end = System.nanoTime() + MAX_WAIT.toNanos();
             while (disk.forces() == before) {
                 TooLate.check(end, "the first is being forced");
                 LockSupport.parkNanos(100_000);
@@ -65,7 +65,7 @@ class GroupCommitTest {
             threads.forEach(GroupCommitTest::awaitWaiting);
             hold.countDown();
             for (Thread thread : threads) {
-                thread.join(PATIENCE.toMillis());
+                thread.join(MAX_WAIT.toMillis());
                 assertThat(thread.isAlive()).isFalse();
             }
             assertThat(disk.forces() - before)

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LogFailuresTest {
     private static final long SEGMENT_BYTES = 700;
     private static final int TRANSACTIONS = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
     private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
@@ -81,7 +81,7 @@ class LogFailuresTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     private static void awaitFinished(Tcc tcc, String gid) {

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 final class RepeatedRuns implements AutoCloseable {
     static final String WRONG_EFFECTS = "the effects differ from the committed branches";
     private static final String GID = "order";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final CrashPoint UNDECIDED = new CrashPoint("TxnLog.decide", Moment.NOT_SENT, Victim.COORDINATOR);
 
     private final CrashPoint fatal;
@@ -152,7 +152,7 @@ final class RepeatedRuns implements AutoCloseable {
         Thread caller = new Thread(outcome, "caller");
         caller.setDaemon(true);
         caller.start();
-        Patiently.await("an answer: " + story, PATIENCE, () -> outcome.isDone() || by.isDead());
+        Patiently.await("an answer: " + story, MAX_WAIT, () -> outcome.isDone() || by.isDead());
     }
 
     private static List<String> follow(List<Step> path, TccTransaction tx) {
@@ -185,7 +185,7 @@ final class RepeatedRuns implements AutoCloseable {
         logs.forEach(log -> coordinator(log, services.endpoint()));
         Patiently.await(
                 "everything has ended: " + story,
-                PATIENCE,
+                MAX_WAIT,
                 () -> logs.stream().allMatch(log -> log.unfinished(1).isEmpty())
                         && !services.holdReservations()
                         && isBalanced());

@@ -51,7 +51,7 @@ final class SimulatedCluster implements AutoCloseable {
     static final String GID = "gid";
     static final Duration LEASE = Duration.ofSeconds(2);
 
-    private static final Duration PATIENCE = LEASE.multipliedBy(20);
+    private static final Duration MAX_WAIT = LEASE.multipliedBy(20);
     private static final byte[] WILLING = "payload".getBytes(StandardCharsets.UTF_8);
     private static final byte[] UNWILLING = SimulatedParticipant.REFUSED.getBytes(StandardCharsets.UTF_8);
 
@@ -311,7 +311,7 @@ final class SimulatedCluster implements AutoCloseable {
      * Then tries again.
      */
     private static Outcome<String> withLease(Run run) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             try {
                 return run.call();
@@ -355,7 +355,7 @@ final class SimulatedCluster implements AutoCloseable {
             if (process.isDead()) {
                 throw new Died(null);
             }
-            TooLate.check(began + PATIENCE.toNanos(), "%s: %s", fatal, what);
+            TooLate.check(began + MAX_WAIT.toNanos(), "%s: %s", fatal, what);
             Patiently.pause(began);
         }
     }
@@ -413,7 +413,7 @@ final class SimulatedCluster implements AutoCloseable {
                     .admin()
                     .needingAttention(1)
                     .forEach(status -> successor.admin().retry(status.gid()));
-            TooLate.check(began + PATIENCE.toNanos(), () -> fatal + ": " + successor.unfinished(1));
+            TooLate.check(began + MAX_WAIT.toNanos(), () -> fatal + ": " + successor.unfinished(1));
             Patiently.pause(began);
         }
         Duration took = Duration.ofNanos(System.nanoTime() - began);

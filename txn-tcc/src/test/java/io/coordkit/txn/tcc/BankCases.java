@@ -56,7 +56,7 @@ abstract class BankCases {
     private static final int ACCOUNTS = 34;
     private static final long FUNDS = (long) BANKS * ACCOUNTS * BankAccounts.FUNDS;
     private static final Duration ROUND = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
     @TempDir
     private Path directory = Path.of("unset");
@@ -181,7 +181,7 @@ abstract class BankCases {
         for (int bank = 0; bank < BANKS; bank++) {
             String url = servers.get(bank).createDatabase("bank");
             // Creates the tables once, instead of by all processes at the same time.
-            BankProcess.bank(bank, url, BankProcess.PATIENCE, ACCOUNTS, log).close();
+            BankProcess.bank(bank, url, BankProcess.MAX_WAIT, ACCOUNTS, log).close();
             banks.add(new BankAccounts(Jdbi.create(pool(url)), 0));
         }
         tellers.add(new Teller("first"));
@@ -190,7 +190,7 @@ abstract class BankCases {
 
     private HikariDataSource pool(String url) {
         Duration limit = Duration.ofSeconds(10);
-        HikariDataSource pool = BankProcess.pool(JdbcUrl.bounded(url, limit, limit), BankProcess.PATIENCE);
+        HikariDataSource pool = BankProcess.pool(JdbcUrl.bounded(url, limit, limit), BankProcess.MAX_WAIT);
         pools.add(pool);
         return pool;
     }
@@ -250,7 +250,7 @@ abstract class BankCases {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     /** Causes one fault after the other for that long, and checks the visible data in between. */

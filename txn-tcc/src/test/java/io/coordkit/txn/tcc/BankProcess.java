@@ -33,7 +33,7 @@ import org.jdbi.v3.core.JdbiException;
 final class BankProcess {
     static final Duration LEASE = Duration.ofSeconds(2);
     /** For tests with a database that works. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
     private static final int CLIENTS = 4;

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Confirms that wait while the participant's only thread is busy. */
 @SuppressWarnings("NullAway.Init") // open, before each test
 abstract class ConfirmListCases {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration MAX_WAIT = Duration.ofMinutes(1);
     static final String DONE = "done";
 
     ListedStock stock;
@@ -91,7 +91,7 @@ abstract class ConfirmListCases {
                         : DONE)
                 .exceptionally(failure -> "failed")
                 .toCompletableFuture()
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .orTimeout(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Runs the tries, and returns their confirms. */
@@ -109,7 +109,7 @@ abstract class ConfirmListCases {
             return mayEnd.join().toString();
         };
         var unused = send(call("busy", TRY, "nothing"));
-        Patiently.await("the try runs", PATIENCE, hasBegun::isDone);
+        Patiently.await("the try runs", MAX_WAIT, hasBegun::isDone);
         List<CompletableFuture<String>> answers = calls.stream().map(this::send).toList();
         mayEnd.complete(true);
         return answers;
@@ -228,7 +228,7 @@ abstract class ConfirmListCases {
 
         List<CompletableFuture<String>> answers = sendTogether(confirms);
 
-        assertThat(committed).succeedsWithin(PATIENCE).asString().contains("a", "b");
+        assertThat(committed).succeedsWithin(MAX_WAIT).asString().contains("a", "b");
         assertThat(answers).noneMatch(CompletableFuture::isDone);
         mayEnd.complete(true);
         assertThat(answers).allMatch(answer -> DONE.equals(answer.join()));
@@ -263,7 +263,7 @@ abstract class ConfirmListCases {
             }
         };
         CompletableFuture<String> hanging = send(confirms.get(0));
-        Patiently.await("the first confirm runs", PATIENCE, () -> !stock.alone.isEmpty());
+        Patiently.await("the first confirm runs", MAX_WAIT, () -> !stock.alone.isEmpty());
 
         assertThat(send(confirms.get(1)).join()).isEqualTo(DONE);
 

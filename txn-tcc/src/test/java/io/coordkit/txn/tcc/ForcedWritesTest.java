@@ -154,7 +154,7 @@ class ForcedWritesTest {
     void aDecisionInTheCallersTransaction_isForcedWithIt() throws Exception {
         BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
         try (MariaDbServer server = MariaDbServer.start();
-                HikariDataSource pool = BankProcess.pool(databaseWithLogOnDisk(server), BankProcess.PATIENCE);
+                HikariDataSource pool = BankProcess.pool(databaseWithLogOnDisk(server), BankProcess.MAX_WAIT);
                 Handle shop = Jdbi.open(pool)) {
             shop.execute("CREATE TABLE orders (id VARCHAR(64) PRIMARY KEY)");
             Path pidFile =

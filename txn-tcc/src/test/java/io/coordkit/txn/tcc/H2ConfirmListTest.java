@@ -50,7 +50,7 @@ class H2ConfirmListTest extends ConfirmListCases {
             return mayEnd.join().toString();
         };
         var unused = send(call("victim", Operation.TRY));
-        Patiently.await("the try is repeated", PATIENCE, () -> runs.get() == 2);
+        Patiently.await("the try is repeated", MAX_WAIT, () -> runs.get() == 2);
 
         List<CompletableFuture<String>> answers =
                 confirms.stream().map(this::send).toList();
@@ -66,7 +66,7 @@ class H2ConfirmListTest extends ConfirmListCases {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         stock.afterList = list -> mayEnd.join();
         List<CompletableFuture<String>> answers = sendTogether(confirms);
-        Patiently.await("the list runs", PATIENCE, () -> !stock.lists.isEmpty());
+        Patiently.await("the list runs", MAX_WAIT, () -> !stock.lists.isEmpty());
 
         participant.close();
         mayEnd.complete(true);

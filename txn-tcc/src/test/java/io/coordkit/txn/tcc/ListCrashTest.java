@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A process with a coordinator and a participant dies in a list of confirms. Another one finishes its transaction. */
 class ListCrashTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final int BRANCHES = 12;
     private static final int HALTED = 42;
 
@@ -29,13 +29,13 @@ class ListCrashTest {
         String url = server.createDatabase("list_crash_" + when);
         try (ListedStock stock = new ListedStock(url).withTables()) {
             try (ChildJvm process = ChildJvm.start(Dying.class, directory.resolve("out"), url, when)) {
-                assertThat(process.waitFor(PATIENCE)).hasValue(HALTED);
+                assertThat(process.waitFor(MAX_WAIT)).hasValue(HALTED);
             }
 
             try (Coordkit kit = open(stock)) {
                 Patiently.await(
                         "the transaction is finished",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> kit.tcc().unfinished(1).isEmpty());
             }
 
@@ -59,8 +59,8 @@ class ListCrashTest {
     static void order(Coordkit kit, String gid, int branches) throws InterruptedException {
         kit.tcc()
                 .begin(gid)
-                .timeout(PATIENCE)
-                .awaitPhase2(PATIENCE)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     for (int i = 0; i < branches; i++) {
                         tx.enlist(ListedStock.TYPE, "book");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A worker shares the log of a service, but lacks some of its participants. */
 class MissingParticipantsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     enum Store {
         SQL,
@@ -55,7 +55,7 @@ class MissingParticipantsTest {
             try (Tcc worker = builder(log, "mail").open()) {
                 Patiently.await(
                         "two confirms",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> calls.size() >= 2 && worker.unfinished(200).size() == 102);
                 assertThat(calls).containsOnly("CONFIRM partly mail", "CONFIRM wholly mail");
                 assertThat(log.find("partly").orElseThrow().coordinator()).isEqualTo("gone/1");
@@ -80,7 +80,7 @@ class MissingParticipantsTest {
                     .open()) {
                 Patiently.await(
                         "the mark",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> !worker.admin().needingAttention(1).isEmpty());
             }
 
@@ -106,7 +106,7 @@ class MissingParticipantsTest {
     private void assertServiceCompletes(TxnLog log) {
         try (Tcc service = builder(log, "stock", "mail").open()) {
             Patiently.await(
-                    "all are finished", PATIENCE, () -> service.unfinished(1).isEmpty());
+                    "all are finished", MAX_WAIT, () -> service.unfinished(1).isEmpty());
         }
     }
 
@@ -133,7 +133,7 @@ class MissingParticipantsTest {
                 .map(name -> new TxnBranch(name, name, Payload.of(new byte[size])))
                 .toList();
         log.decide(
-                new TxnProposal(gid, Decision.COMMIT, log.now().plus(PATIENCE), "gone/1", branches),
+                new TxnProposal(gid, Decision.COMMIT, log.now().plus(MAX_WAIT), "gone/1", branches),
                 TxnFacts.NONE.ofKind("tcc"));
     }
 }

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Calls that meet the row of another participant, rows without a sent name, and requests whose bytes have changed. */
 @Timeout(120)
 class OtherBranchesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final BranchReply DONE = new BranchReply.Done();
     private static final ParticipantType<String, String> TYPE = ParticipantType.of("own", Codec.text(), Codec.text());
 
@@ -88,7 +88,7 @@ class OtherBranchesTest {
             assertThat(send(other, "shop", "wallet", CANCEL)).isEqualTo(DONE);
         }
 
-        assertThat(asked.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).participant())
+        assertThat(asked.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).participant())
                 .isEqualTo("voucher");
         assertConfirmedByInquiry();
     }
@@ -108,7 +108,7 @@ class OtherBranchesTest {
         assertThat(send(open(kind, "own"), "shop", "renamed", TRY)).isEqualTo(DONE);
         execute("UPDATE " + table + " SET due_ms = 1");
 
-        Inquiry inquiry = asked.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Inquiry inquiry = asked.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(inquiry.participant()).isEmpty();
         assertThat(inquiry.payloadHash()).isNotEmpty();
         assertConfirmedByInquiry();
@@ -134,7 +134,7 @@ class OtherBranchesTest {
         Queue<BranchReply> replies = new ConcurrentLinkedQueue<>();
         Tcc tcc = coordinator(call -> own.call(call).whenComplete((reply, failure) -> replies.add(reply)));
 
-        Outcome<String> told = tcc.begin("order").timeout(PATIENCE).run(tx -> tx.enlist(TYPE, "book"));
+        Outcome<String> told = tcc.begin("order").timeout(MAX_WAIT).run(tx -> tx.enlist(TYPE, "book"));
 
         assertThat(told).isInstanceOf(Outcome.Aborted.class).asString().contains(cause);
         assertThat(replies.element().toString()).contains(cause, "log 'renamed'", "different gids");
@@ -148,7 +148,7 @@ class OtherBranchesTest {
         ParticipantType<String, Void> type = ParticipantType.of("own", Codec.text());
 
         assertThat(tcc.begin("order")
-                        .timeout(PATIENCE)
+                        .timeout(MAX_WAIT)
                         .run(tx -> CompletableFuture.supplyAsync(() -> tx.call(type, "book"))
                                 .join()))
                 .isInstanceOf(Outcome.Aborted.class);
@@ -175,12 +175,12 @@ class OtherBranchesTest {
         ParticipantType<String, String> upgraded = ParticipantType.of("own", padded, Codec.text());
         Tcc tcc = coordinator(open(Kind.GUARD, "own"));
         Outcome<String> first =
-                tcc.begin("order").timeout(PATIENCE).awaitPhase2(PATIENCE).run(tx -> tx.call(TYPE, "book"));
+                tcc.begin("order").timeout(MAX_WAIT).awaitPhase2(MAX_WAIT).run(tx -> tx.call(TYPE, "book"));
 
-        assertThat(tcc.begin("order").timeout(PATIENCE).run(tx -> tx.call(upgraded, "book")))
+        assertThat(tcc.begin("order").timeout(MAX_WAIT).run(tx -> tx.call(upgraded, "book")))
                 .isEqualTo(first);
         assertThat(tcc.begin("order")
-                        .timeout(PATIENCE)
+                        .timeout(MAX_WAIT)
                         .run(tx -> tx.call(upgraded, "lamp"))
                         .toString())
                 .contains("Unknown", "other requests");
@@ -195,7 +195,7 @@ class OtherBranchesTest {
             return call.operation() == TRY ? new CompletableFuture<>() : CompletableFuture.completedStage(DONE);
         });
 
-        Outcome<String> told = tcc.begin("order").timeout(PATIENCE).run(tx -> {
+        Outcome<String> told = tcc.begin("order").timeout(MAX_WAIT).run(tx -> {
             Thread other = new Thread(new FutureTask<>(() -> tx.call(ParticipantType.of("own", Codec.text()), "book")));
             other.start();
             arrived.join();
@@ -210,7 +210,7 @@ class OtherBranchesTest {
     private void assertConfirmedByInquiry() {
         assertThat(effects).containsExactly("try");
         outcome.complete(new InquiryReply.Confirm(1));
-        Patiently.await("the branch has ended", PATIENCE, () -> effects.size() > 1);
+        Patiently.await("the branch has ended", MAX_WAIT, () -> effects.size() > 1);
         assertThat(effects).containsOnly("try", "confirm");
     }
 
@@ -277,7 +277,7 @@ class OtherBranchesTest {
     }
 
     private static BranchReply send(BranchEndpoint to, String log, String name, Operation operation) {
-        TxnOrigin origin = new TxnOrigin(log, "first/1#aaaa", 1, Instant.now().plus(PATIENCE));
+        TxnOrigin origin = new TxnOrigin(log, "first/1#aaaa", 1, Instant.now().plus(MAX_WAIT));
         return to.call(new BranchCall("order", "1", name, operation, 1, origin, Payload.of(new byte[1]), ""))
                 .toCompletableFuture()
                 .join();

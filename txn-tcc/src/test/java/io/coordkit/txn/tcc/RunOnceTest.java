@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code runOnce} does after failures and mistakes. Rule T90 has the usual cases. */
 class RunOnceTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String GID = "order-1";
 
     private final JdbcConnectionPool pool =
@@ -80,7 +80,7 @@ class RunOnceTest {
                 });
         return TccCoordinator.builder()
                 .log(failing)
-                .lease(PATIENCE)
+                .lease(MAX_WAIT)
                 .logTimeout(Duration.ofSeconds(20))
                 .participant("stock", stock)
                 .open();
@@ -94,11 +94,11 @@ class RunOnceTest {
 
     private Outcome<String> order(Tcc on) throws InterruptedException {
         runs.incrementAndGet();
-        return on.begin(GID).timeout(PATIENCE).run(tx -> tx.enlist("stock", new byte[0]));
+        return on.begin(GID).timeout(MAX_WAIT).run(tx -> tx.enlist("stock", new byte[0]));
     }
 
     private Outcome<Void> once() throws InterruptedException {
-        return tcc.runOnce(GID, PATIENCE, () -> order(tcc));
+        return tcc.runOnce(GID, MAX_WAIT, () -> order(tcc));
     }
 
     private record Caller<T>(Thread thread, FutureTask<T> task) {
@@ -114,14 +114,14 @@ class RunOnceTest {
         Caller<T> waiting() {
             Patiently.await(
                     "the caller waits",
-                    PATIENCE,
+                    MAX_WAIT,
                     () -> Stream.of(thread.getStackTrace())
                             .anyMatch(frame -> frame.getClassName().equals(CountDownLatch.class.getName())));
             return this;
         }
 
         T result() throws Exception {
-            return task.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return task.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -145,8 +145,8 @@ class RunOnceTest {
             new CountDownLatch(1).await();
             return order(tcc);
         };
-        Caller<Outcome<Void>> runner = Caller.start(() -> tcc.runOnce(GID, PATIENCE, stuck));
-        Patiently.await("the work runs", PATIENCE, () -> runs.get() == 1);
+        Caller<Outcome<Void>> runner = Caller.start(() -> tcc.runOnce(GID, MAX_WAIT, stuck));
+        Patiently.await("the work runs", MAX_WAIT, () -> runs.get() == 1);
         return runner;
     }
 
@@ -178,13 +178,13 @@ class RunOnceTest {
     void unknownOutcome_isAwaitedThroughFailedReads_alsoIfTheRunnerGivesUp() throws Exception {
         failAfterDecision = true;
         Caller<Outcome<Void>> runner = Caller.start(this::once);
-        Patiently.await("the log is read again", PATIENCE, () -> failedReads.get() >= 2);
+        Patiently.await("the log is read again", MAX_WAIT, () -> failedReads.get() >= 2);
         Caller<Outcome<Void>> waiter = Caller.start(this::once).waiting();
 
         runner.thread().interrupt();
         assertThatThrownBy(runner::result).hasCauseInstanceOf(OutcomeUnknownException.class);
         int before = failedReads.get();
-        Patiently.await("the waiter reads the log", PATIENCE, () -> failedReads.get() >= before + 2);
+        Patiently.await("the waiter reads the log", MAX_WAIT, () -> failedReads.get() >= before + 2);
         readsFail = false;
 
         assertThat(waiter.result()).isInstanceOf(Outcome.Committed.class);
@@ -207,8 +207,8 @@ class RunOnceTest {
     @Test
     void anotherCoordinator_runsAtTheSameTime_andItsDecisionHoldsForBoth() throws Exception {
         try (Tcc other = open()) {
-            Outcome<Void> outcome = tcc.runOnce(GID, PATIENCE, () -> {
-                other.runOnce(GID, PATIENCE, () -> order(other)).orElseThrow();
+            Outcome<Void> outcome = tcc.runOnce(GID, MAX_WAIT, () -> {
+                other.runOnce(GID, MAX_WAIT, () -> order(other)).orElseThrow();
                 return order(tcc);
             });
             assertThat(outcome).isInstanceOf(Outcome.Committed.class);
@@ -218,11 +218,11 @@ class RunOnceTest {
 
     @Test
     void callInsideItsOwnWork_orInsideABody_isRefusedBeforeItsWork() throws Exception {
-        assertThatThrownBy(() -> tcc.runOnce(GID, PATIENCE, this::once))
+        assertThatThrownBy(() -> tcc.runOnce(GID, MAX_WAIT, this::once))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("inside");
         tcc.begin("outer")
-                .timeout(PATIENCE)
+                .timeout(MAX_WAIT)
                 .run(tx -> assertThatThrownBy(this::once)
                         .isInstanceOf(IllegalStateException.class)
                         .hasMessageContaining("outer"));
@@ -249,8 +249,8 @@ class RunOnceTest {
             TxnService.Run work = () -> cutOff.begin(GID).run(tx -> "value");
             Patiently.await(
                     "runOnce is refused",
-                    PATIENCE,
-                    () -> catchThrowable(() -> cutOff.runOnce(GID, PATIENCE, work)) instanceof LogUnavailableException);
+                    MAX_WAIT,
+                    () -> catchThrowable(() -> cutOff.runOnce(GID, MAX_WAIT, work)) instanceof LogUnavailableException);
         }
     }
 
@@ -258,7 +258,7 @@ class RunOnceTest {
     void wrongArguments_areRefused() {
         assertThatThrownBy(() -> tcc.runOnce(GID, Duration.ofMillis(-1), () -> order(tcc)))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> tcc.runOnce("order-2", PATIENCE, () -> order(tcc)))
+        assertThatThrownBy(() -> tcc.runOnce("order-2", MAX_WAIT, () -> order(tcc)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("the same gid");
     }

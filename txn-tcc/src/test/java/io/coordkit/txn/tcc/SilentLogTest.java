@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class SilentLogTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     @Test
     void callersAreAnsweredUnknown_andWhatStandsIsCarriedOutWhenTheLogIsBack() throws Exception {
@@ -60,7 +60,7 @@ class SilentLogTest {
 
     /** Opens a coordinator. Tries again if a slow machine does not answer within the short timeout. */
     private static Tcc open(TccCoordinator.Builder builder) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             try {
                 return builder.open();
@@ -78,7 +78,7 @@ class SilentLogTest {
     }
 
     private static void awaitFinished(Tcc tcc) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (!isFinished(tcc)) {
             TooLate.check(end, "it is finished");
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());

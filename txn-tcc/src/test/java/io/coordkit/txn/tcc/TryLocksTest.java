@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks around the tries of a participant. A request is a list of lock names, separated by commas. */
 class TryLocksTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration FOR_EVER = Duration.ofHours(1);
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
     private static final BranchReply DONE = new BranchReply.Done();
@@ -108,7 +108,7 @@ class TryLocksTest {
         CompletableFuture<BranchReply> reply = new CompletableFuture<>();
         Patiently.await(
                 "the try is answered",
-                PATIENCE,
+                MAX_WAIT,
                 () -> send(stock, "g", TRY, request)
                         .thenApply(reply::complete)
                         .exceptionally(failure -> false)
@@ -117,7 +117,7 @@ class TryLocksTest {
     }
 
     private static BranchReply answer(CompletableFuture<BranchReply> reply) throws Exception {
-        return reply.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return reply.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private List<String> items() {
@@ -127,19 +127,19 @@ class TryLocksTest {
     }
 
     private void awaitRequests(int count) {
-        Patiently.await("tries ask for locks", PATIENCE, () -> requests.get() >= count);
+        Patiently.await("tries ask for locks", MAX_WAIT, () -> requests.get() >= count);
     }
 
     private void assertFree(String name) throws InterruptedException {
-        other.mutex(name).acquire(PATIENCE).closeAndWait(PATIENCE);
+        other.mutex(name).acquire(MAX_WAIT).closeAndWait(MAX_WAIT);
     }
 
     @Test
     void tryGetsItsLocksWithNewTokens_andKeepsThemUntilAfterTheCommit() throws Exception {
-        Hold earlier = other.mutex("b").acquire(PATIENCE);
+        Hold earlier = other.mutex("b").acquire(MAX_WAIT);
         List<Long> tokens = new CopyOnWriteArrayList<>();
         List<Boolean> heldAfterCommit = new CopyOnWriteArrayList<>();
-        GuardedParticipant stock = open(PATIENCE, step -> {
+        GuardedParticipant stock = open(MAX_WAIT, step -> {
             tokens.add(step.hold("b").token());
             assertThatThrownBy(() -> step.hold("c")).isInstanceOf(IllegalArgumentException.class);
             List<Hold> holds = List.of(step.hold("a"), step.hold("b"));
@@ -160,7 +160,7 @@ class TryLocksTest {
     @ValueSource(ints = {0, 50})
     void busyLock_refusesTheTry_andFreesItsOtherLocks(int waitMillis) throws Exception {
         GuardedParticipant stock = open(Duration.ofMillis(waitMillis), step -> {});
-        Hold unused = other.mutex("b").acquire(PATIENCE);
+        Hold unused = other.mutex("b").acquire(MAX_WAIT);
 
         assertBusy(tryUntilAnswered(stock, "a,b"));
 
@@ -178,9 +178,9 @@ class TryLocksTest {
     @Test
     void lostLock_rollsTheTryBack() {
         options = options.withTtl(Duration.ofSeconds(1));
-        GuardedParticipant stock = open(PATIENCE, step -> {
+        GuardedParticipant stock = open(MAX_WAIT, step -> {
             store.forget("a");
-            Patiently.await("the lock is lost", PATIENCE, () -> !step.hold("a").isHeld());
+            Patiently.await("the lock is lost", MAX_WAIT, () -> !step.hold("a").isHeld());
         });
 
         assertThatThrownBy(() -> answer(send(stock, "g", TRY, "a")))
@@ -191,7 +191,7 @@ class TryLocksTest {
 
     @Test
     void refusedOrFailedTry_releasesItsLocks() throws Exception {
-        GuardedParticipant stock = open(PATIENCE, step -> {
+        GuardedParticipant stock = open(MAX_WAIT, step -> {
             throw step.gid().equals("no") ? new RefusedException("sold out") : new IllegalStateException("defect");
         });
 
@@ -204,7 +204,7 @@ class TryLocksTest {
     @Test
     void repeatedTry_sharesTheAnswer_alsoIfTheFirstCallerHasGivenUp() throws Exception {
         GuardedParticipant stock = open(FOR_EVER, step -> {});
-        Hold busy = other.mutex("a").acquire(PATIENCE);
+        Hold busy = other.mutex("a").acquire(MAX_WAIT);
 
         send(stock, "g", TRY, "a").cancel(false);
         CompletableFuture<BranchReply> repeated = send(stock, "g", TRY, "a");
@@ -220,7 +220,7 @@ class TryLocksTest {
         GuardedParticipant stock = open(FOR_EVER, step -> {});
         assertThat(answer(send(stock, "yes", TRY, "a"))).isEqualTo(DONE);
         assertThat(answer(send(stock, "no", TRY, "a"))).isEqualTo(DONE);
-        Hold busy = other.mutex("a").acquire(PATIENCE);
+        Hold busy = other.mutex("a").acquire(MAX_WAIT);
         List<CompletableFuture<BranchReply>> waiting = tries(stock, WAITERS + 1);
         awaitRequests(2 + WAITERS);
 
@@ -247,7 +247,7 @@ class TryLocksTest {
     void queuedTriesAfterTheirDeadline_doNotWaitOneAfterAnother() throws Exception {
         deadline = Instant.now().minusSeconds(1);
         GuardedParticipant stock = open(Duration.ofSeconds(1), step -> {});
-        Hold unused = other.mutex("a").acquire(PATIENCE);
+        Hold unused = other.mutex("a").acquire(MAX_WAIT);
 
         // If each of them waited, the last one would be refused after two minutes.
         List<CompletableFuture<BranchReply>> waiting = tries(stock, 120 * WAITERS);
@@ -265,7 +265,7 @@ class TryLocksTest {
             mayEnd.join();
         });
         CompletableFuture<BranchReply> begun = send(stock, "g", TRY, "a");
-        Hold hold = running.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Hold hold = running.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         List<CompletableFuture<BranchReply>> waiting = tries(stock, WAITERS + 2);
         awaitRequests(1 + WAITERS);
 
@@ -277,7 +277,7 @@ class TryLocksTest {
         assertThat(hold.isHeld()).isTrue();
         assertThat(closed).isNotDone();
         mayEnd.complete(true);
-        assertThat(closed).succeedsWithin(PATIENCE);
+        assertThat(closed).succeedsWithin(MAX_WAIT);
         assertThat(answer(begun)).isEqualTo(DONE);
         assertFree("a");
     }
@@ -297,7 +297,7 @@ class TryLocksTest {
 
     @Test
     void request_mayNeedNoLocks_orBeRefusedBeforeThem() throws Exception {
-        GuardedParticipant stock = open(PATIENCE, step -> {});
+        GuardedParticipant stock = open(MAX_WAIT, step -> {});
 
         assertThat(answer(send(stock, "none", TRY, ""))).isEqualTo(DONE);
         assertThat(answer(send(stock, "refused", TRY, "refuse")))

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two processes, each with a coordinator, share one log and two banks on one MariaDB. */
 class TwoCoordinatorsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final int TRANSFERS = 40;
     private static final int ACCOUNTS = 10;
 
@@ -59,7 +59,7 @@ class TwoCoordinatorsTest {
     void start() throws Exception {
         server = MariaDbServer.start();
         logUrl = server.createDatabase("log");
-        logPool = BankProcess.pool(logUrl, BankProcess.PATIENCE);
+        logPool = BankProcess.pool(logUrl, BankProcess.MAX_WAIT);
         log = SqlTxnLog.using(logPool);
         // A process that is paused in the middle of a local transaction keeps its row locks for ever, unless its
         // database
@@ -67,11 +67,11 @@ class TwoCoordinatorsTest {
         Jdbi.create(logPool).useHandle(handle -> handle.execute("SET GLOBAL idle_transaction_timeout = 1"));
         String left = server.createDatabase("bank_left");
         String right = server.createDatabase("bank_right");
-        leftPool = BankProcess.pool(left, BankProcess.PATIENCE);
-        rightPool = BankProcess.pool(right, BankProcess.PATIENCE);
+        leftPool = BankProcess.pool(left, BankProcess.MAX_WAIT);
+        rightPool = BankProcess.pool(right, BankProcess.MAX_WAIT);
         // Creates the tables once, instead of by both processes at the same time.
-        BankProcess.bank(0, left, BankProcess.PATIENCE, ACCOUNTS, log).close();
-        BankProcess.bank(1, right, BankProcess.PATIENCE, ACCOUNTS, log).close();
+        BankProcess.bank(0, left, BankProcess.MAX_WAIT, ACCOUNTS, log).close();
+        BankProcess.bank(1, right, BankProcess.MAX_WAIT, ACCOUNTS, log).close();
         leftAccounts = new BankAccounts(Jdbi.create(leftPool), 0);
         rightAccounts = new BankAccounts(Jdbi.create(rightPool), 0);
         first = child("first", left, right);
@@ -101,7 +101,7 @@ class TwoCoordinatorsTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, PATIENCE, condition);
+        Patiently.await(what, MAX_WAIT, condition);
     }
 
     /** The states of the first process's branches in one bank, by gid. */
@@ -164,8 +164,8 @@ class TwoCoordinatorsTest {
         second.process().kill9();
         String left = leftPool.getJdbcUrl();
         String right = rightPool.getJdbcUrl();
-        try (GuardedParticipant leftBank = BankProcess.bank(0, left, BankProcess.PATIENCE, ACCOUNTS, log);
-                GuardedParticipant rightBank = BankProcess.bank(1, right, BankProcess.PATIENCE, ACCOUNTS, log);
+        try (GuardedParticipant leftBank = BankProcess.bank(0, left, BankProcess.MAX_WAIT, ACCOUNTS, log);
+                GuardedParticipant rightBank = BankProcess.bank(1, right, BankProcess.MAX_WAIT, ACCOUNTS, log);
                 AutoCloseable third = TccCoordinator.builder()
                         .log(log)
                         .name("second")

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * refresh its view of the cluster by itself, as is the default of Lettuce.
  */
 class LettuceClusterChangesTest {
-    private static final Duration PATIENCE = ofSeconds(60);
+    private static final Duration MAX_WAIT = ofSeconds(60);
 
     @Test
     void waiters_areWokenAtTheNewPrimary_afterAMoveAndAfterAFailover() throws Exception {
@@ -39,15 +39,15 @@ class LettuceClusterChangesTest {
                         .filter(master -> master != from)
                         .findFirst()
                         .orElseThrow();
-                Hold held = mine.mutex("a").acquire(PATIENCE);
-                CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(PATIENCE);
+                Hold held = mine.mutex("a").acquire(MAX_WAIT);
+                CompletableFuture<Hold> waiting = other.mutex("a").acquireAsync(MAX_WAIT);
                 awaitListener(from);
                 move(RedisKeys.of("a"), from, to);
                 awaitListener(to);
                 held.close();
-                Hold next = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                Hold next = waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
 
-                waiting = mine.mutex("a").acquireAsync(PATIENCE);
+                waiting = mine.mutex("a").acquireAsync(MAX_WAIT);
                 awaitListener(to);
                 RedisServer replica = cluster.servers().get(cluster.servers().indexOf(to) + 3);
                 // Only from here on, a server that does not answer for a moment counts as dead.
@@ -55,7 +55,7 @@ class LettuceClusterChangesTest {
                 to.kill9();
                 awaitListener(replica);
                 next.close();
-                waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
+                waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).close();
             } finally {
                 lettuce.shutdown();
             }
@@ -70,7 +70,7 @@ class LettuceClusterChangesTest {
     private static void awaitListener(RedisServer server) {
         Patiently.await(
                 "a subscription at " + server,
-                PATIENCE,
+                MAX_WAIT,
                 () -> server.command("PUBSUB", "CHANNELS").contains("ck:"));
     }
 

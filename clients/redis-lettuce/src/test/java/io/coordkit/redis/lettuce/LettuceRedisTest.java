@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /** Lettuce clients of the caller, without Redisson on the class path. */
 class LettuceRedisTest {
     private static final Duration LONG_TTL = Duration.ofMinutes(10);
-    private static final Duration PATIENCE = ofSeconds(20);
+    private static final Duration MAX_WAIT = ofSeconds(20);
     private static final Duration FAR_BELOW_ANY_POLLING = ofSeconds(60);
 
     private static LockClient locks(RedisAccess redis) {
@@ -84,7 +84,7 @@ class LettuceRedisTest {
                 RedisAccess two = LettuceRedis.of(client);
                 LockClient mine = locks(one);
                 LockClient other = locks(two)) {
-            Hold held = mine.mutex(name).acquire(PATIENCE);
+            Hold held = mine.mutex(name).acquire(MAX_WAIT);
             CompletableFuture<Hold> waiting = other.mutex(name).acquireAsync(LONG_TTL);
             assertThat(Patiently.tryAcquire(other.mutex(name), Duration.ofMillis(500)))
                     .isEmpty();
@@ -108,9 +108,9 @@ class LettuceRedisTest {
         RedisClient client = RedisClient.create(server.uri());
         try (RedisAccess redis = LettuceRedis.of(client);
                 LockClient locks = locks(redis)) {
-            Hold older = locks.mutex("stock").acquire(PATIENCE);
+            Hold older = locks.mutex("stock").acquire(MAX_WAIT);
             older.close();
-            Hold newer = locks.mutex("stock").acquire(PATIENCE);
+            Hold newer = locks.mutex("stock").acquire(MAX_WAIT);
             newer.close();
             RedisFence fence = RedisFence.on(redis, 0);
             assertThat(fence.set("stock", "1", newer)).isTrue();
@@ -133,7 +133,7 @@ class LettuceRedisTest {
             assertThatThrownBy(() -> locks(redis)).isInstanceOf(BackendUnreachableException.class);
             server.restart();
             try (LockClient locks = locks(redis)) {
-                locks.mutex("late").acquire(PATIENCE).close();
+                locks.mutex("late").acquire(MAX_WAIT).close();
             }
         } finally {
             client.shutdown();
@@ -169,7 +169,7 @@ class LettuceRedisTest {
                 new RedlockOptions(ofSeconds(1), Duration.ofMillis(250)),
                 LockOptions.DEFAULTS.withTtl(ofSeconds(1)),
                 CoordObserver.NONE)) {
-            locks.mutex("a").acquire(PATIENCE).close();
+            locks.mutex("a").acquire(MAX_WAIT).close();
         }
         nodes.forEach(RedisAccess::close);
         clients.forEach(RedisClient::shutdown);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Connections to a server that does not answer any more. */
 class SilentServerTest {
     private static final Duration LIMIT = ofMillis(500);
-    private static final Duration PATIENCE = ofSeconds(30);
+    private static final Duration MAX_WAIT = ofSeconds(30);
 
     /** Names the server to which the client connects, as sentinels do. */
     private static final class Primary extends SocketAddressResolver {
@@ -54,12 +54,12 @@ class SilentServerTest {
     private static CompletableFuture<?> call(LettuceConnection redis, String argument) {
         CompletableFuture<?> call = redis.eval(ScriptForm.TEXT, "return {1}", List.of("k"), List.of(argument))
                 .toCompletableFuture();
-        Patiently.await("the call ends", PATIENCE, call::isDone);
+        Patiently.await("the call ends", MAX_WAIT, call::isDone);
         return call;
     }
 
     private static void awaitAnswer(LettuceConnection redis) {
-        Patiently.await("a call is answered", PATIENCE, () -> !call(redis, "a").isCompletedExceptionally());
+        Patiently.await("a call is answered", MAX_WAIT, () -> !call(redis, "a").isCompletedExceptionally());
     }
 
     /** TCP reports no error if the host of the old primary has lost its power. */
@@ -75,10 +75,10 @@ class SilentServerTest {
                     ClientResources.builder().socketAddressResolver(primary).build();
             RedisClient client = RedisClient.create(resources, first.uri());
             try (LettuceConnection redis = connection(client)) {
-                Patiently.await("a subscription", PATIENCE, () -> {
+                Patiently.await("a subscription", MAX_WAIT, () -> {
                     CompletableFuture<?> subscribed =
                             redis.subscribe(channel, messages::add, () -> {}).toCompletableFuture();
-                    Patiently.await("the attempt to subscribe ends", PATIENCE, subscribed::isDone);
+                    Patiently.await("the attempt to subscribe ends", MAX_WAIT, subscribed::isDone);
                     return !subscribed.isCompletedExceptionally(); // the limit is short for a busy machine
                 });
                 awaitAnswer(redis);
@@ -87,9 +87,9 @@ class SilentServerTest {
                 awaitAnswer(redis);
                 Patiently.await(
                         "the new primary has a listener",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> next.command("PUBLISH", channel, "hi").equals("1"));
-                Patiently.await("the message arrives", PATIENCE, () -> messages.contains("hi"));
+                Patiently.await("the message arrives", MAX_WAIT, () -> messages.contains("hi"));
             }
             client.shutdown();
             var unused = resources.shutdown();
@@ -118,7 +118,7 @@ class SilentServerTest {
                 awaitAnswer(redis);
                 server.kill9();
                 WeakReference<String> argument = argumentOfFailedCall(redis);
-                Patiently.await("the argument is collected", PATIENCE, () -> {
+                Patiently.await("the argument is collected", MAX_WAIT, () -> {
                     System.gc();
                     return argument.get() == null;
                 });
@@ -138,7 +138,7 @@ class SilentServerTest {
     void closedConnection_leavesNothingInItsClient() {
         RedisClient client = RedisClient.create("redis://localhost:" + FreePort.find());
         WeakReference<Queue<String>> messages = messagesOfFailedSubscription(client);
-        Patiently.await("the subscription is collected", PATIENCE, () -> {
+        Patiently.await("the subscription is collected", MAX_WAIT, () -> {
             System.gc();
             return messages.get() == null;
         });
@@ -150,7 +150,7 @@ class SilentServerTest {
         try (LettuceConnection redis = connection(client)) {
             CompletableFuture<Void> subscribed =
                     redis.subscribe("c", messages::add, () -> {}).toCompletableFuture();
-            Patiently.await("the subscription fails", PATIENCE, subscribed::isCompletedExceptionally);
+            Patiently.await("the subscription fails", MAX_WAIT, subscribed::isCompletedExceptionally);
         }
         return new WeakReference<>(messages);
     }
@@ -174,7 +174,7 @@ class SilentServerTest {
             CompletableFuture<String> pong = new CompletableFuture<>();
             lazy.replaceIfSilent(
                     connection -> connection.async().ping().whenComplete((answer, failure) -> pong.complete("done")),
-                    PATIENCE);
+                    MAX_WAIT);
             pong.join();
             assertThat(lazy.get().join().sync().ping()).as("%s", version).isNotNull();
             assertThat(lazy.replacements()).as("%s", version).isZero();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Each step here adds a row to the table. Its last write raises the epoch in row 1, like the progress of a saga. */
 @Timeout(120)
 class LastWriteTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final String EPOCH = "SELECT n FROM t WHERE id = 1";
     private static final String EFFECTS = "SELECT COUNT(*) FROM t WHERE id > 1";
     private static final String WAITING =
@@ -196,7 +196,7 @@ class LastWriteTest {
             FutureTask<Boolean> call = new FutureTask<>(() -> step(runner, 0, proxy::dropReplies));
             new Thread(call).start();
 
-            Patiently.await("the commit", PATIENCE, () -> database.number(EFFECTS) == 1);
+            Patiently.await("the commit", MAX_WAIT, () -> database.number(EFFECTS) == 1);
             proxy.close();
 
             assertThatThrownBy(call::get).hasCauseInstanceOf(SQLException.class);
@@ -219,7 +219,7 @@ class LastWriteTest {
                     .isInstanceOf(SQLTimeoutException.class)
                     .hasMessageContaining("unknown result");
 
-            Patiently.await("the end of the write", PATIENCE, () -> database.number(WAITING) == 0);
+            Patiently.await("the end of the write", MAX_WAIT, () -> database.number(WAITING) == 0);
             operator.rollback();
             step(runner, 0);
             assertThat(database.number(EFFECTS)).isEqualTo(1);
@@ -239,7 +239,7 @@ class LastWriteTest {
 
                 Patiently.await(
                         "the wait for the standby",
-                        PATIENCE,
+                        MAX_WAIT,
                         () -> database.number("SELECT COUNT(pg_cancel_backend(pid)) FROM pg_stat_activity"
                                         + " WHERE wait_event = 'SyncRep'")
                                 > 0);

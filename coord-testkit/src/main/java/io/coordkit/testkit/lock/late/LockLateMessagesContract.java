@@ -41,7 +41,7 @@ public abstract class LockLateMessagesContract {
     private static final int TTLS_WITH_FAULTS = TestSize.of(2, 40);
     private static final int LEAST_HOLDS = TestSize.of(50, 500);
     private static final int HISTORIES_SHOWN = 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final List<UnreliableNetwork> networks = new ArrayList<>();
     private final List<LockClient> clients = new ArrayList<>();
@@ -79,7 +79,7 @@ public abstract class LockLateMessagesContract {
             }
         }
         networks.stream().skip(1).forEach(UnreliableNetwork::beginFaults);
-        boolean enough = Crowd.run(tasks, run.ttls(TTLS_WITH_FAULTS).plus(PATIENCE.multipliedBy(2)))
+        boolean enough = Crowd.run(tasks, run.ttls(TTLS_WITH_FAULTS).plus(MAX_WAIT.multipliedBy(2)))
                 .get(0);
         System.out.println("L80: " + run.counts());
         if (run.violations().isEmpty()) {
@@ -116,7 +116,7 @@ public abstract class LockLateMessagesContract {
         long began = System.nanoTime();
         long end = began + run.ttls(TTLS_WITH_FAULTS).toNanos();
         try {
-            while (run.violations().isEmpty() && System.nanoTime() - end < PATIENCE.toNanos()) {
+            while (run.violations().isEmpty() && System.nanoTime() - end < MAX_WAIT.toNanos()) {
                 if (System.nanoTime() - end > 0
                         && run.counts().getOrDefault(RandomLockCaller.HOLD, 0) >= LEAST_HOLDS
                         && !run.counts().containsValue(0)) {
@@ -134,11 +134,11 @@ public abstract class LockLateMessagesContract {
     private void requireAllFree(StoreObserver observer) throws Exception {
         for (LockClient client : clients) {
             // Keeps the client's session alive, and with it any forgotten request. Closed with the client.
-            var unused = client.mutex("session:" + UUID.randomUUID()).acquire(PATIENCE);
+            var unused = client.mutex("session:" + UUID.randomUUID()).acquire(MAX_WAIT);
         }
         Patiently.await(
                 "the last late request",
-                PATIENCE,
+                MAX_WAIT,
                 () -> networks.stream().noneMatch(UnreliableNetwork::hasLateRequests));
         observer.requireAllFree();
     }

@@ -23,7 +23,7 @@ record StoreObserver(LateMessagesRun run, LockClient client, Optional<LockAdmin>
     /** Promised times are checked with this multiple, which allows for a busy machine. */
     private static final int TOLERANCE = 5;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     static StoreObserver of(LateMessagesRun run, LockClient client) throws InterruptedException {
         return new StoreObserver(run, client, admin(client), hasLeases(client));
@@ -40,8 +40,8 @@ record StoreObserver(LateMessagesRun run, LockClient client, Optional<LockAdmin>
     private static boolean hasLeases(LockClient client) throws InterruptedException {
         try {
             client.mutex("lease:" + UUID.randomUUID())
-                    .withLease(PATIENCE)
-                    .acquire(PATIENCE)
+                    .withLease(MAX_WAIT)
+                    .acquire(MAX_WAIT)
                     .close();
             return true;
         } catch (LockException e) {

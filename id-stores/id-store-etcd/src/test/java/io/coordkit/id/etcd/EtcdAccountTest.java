@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Locks and ids on one etcd that requires a client certificate. Each account may use only the keys of its prefix. */
 class EtcdAccountTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Duration WINDOW = Duration.ofSeconds(30);
     private static final TestCertificates CERTIFICATES = Servers.shared().certificates();
 
@@ -113,15 +113,15 @@ class EtcdAccountTest {
             assertThat(ranges.allocate("order").from()).isPositive();
             WorkerLease worker = workers.acquire("order", 64, WINDOW);
             worker.release(worker.renew().from());
-            try (Hold job = locks.mutex("job").withLease(Duration.ofMinutes(1)).acquire(PATIENCE)) {
+            try (Hold job = locks.mutex("job").withLease(Duration.ofMinutes(1)).acquire(MAX_WAIT)) {
                 assertThat(locks.admin().list("", 10)).containsExactly(job.name());
             }
-            Hold writer = locks.readWrite("catalog").write().acquire(PATIENCE);
-            CompletableFuture<Hold> reader = locks.readWrite("catalog").read().acquireAsync(PATIENCE);
+            Hold writer = locks.readWrite("catalog").write().acquire(MAX_WAIT);
+            CompletableFuture<Hold> reader = locks.readWrite("catalog").read().acquireAsync(MAX_WAIT);
             assertThat(locks.admin().writers().forceReleaseImmediately("catalog", "a test"))
                     .isPresent();
             writer.close();
-            reader.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).close();
+            reader.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).close();
         }
 
         @Override

@@ -22,7 +22,7 @@ final class RedisIdStores implements AutoCloseable {
     static final String TAG = "order";
     static final String WORKERS = "ck:ids:{" + TAG + "}:w";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     private final RangeAllocator ranges;
     private final WorkerLeaseSource workers;
@@ -45,7 +45,7 @@ final class RedisIdStores implements AutoCloseable {
 
     /** Waits until this server has issued a range above all earlier ones, and has renewed the worker number. */
     void awaitUseOf(RedisServer primary) {
-        Patiently.await("ids come from " + primary, PATIENCE, () -> {
+        Patiently.await("ids come from " + primary, MAX_WAIT, () -> {
             try {
                 IdRange range = ranges.allocate(TAG, 10);
                 assertThat(range.from()).isGreaterThanOrEqualTo(issuedUpTo);
@@ -56,7 +56,7 @@ final class RedisIdStores implements AutoCloseable {
             }
         });
         String before = workerAt(primary);
-        Patiently.await(primary + " renews the worker number", PATIENCE, () -> {
+        Patiently.await(primary + " renews the worker number", MAX_WAIT, () -> {
             try {
                 lease.renew();
             } catch (IdUnavailableException notYet) {

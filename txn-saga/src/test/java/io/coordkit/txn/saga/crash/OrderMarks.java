@@ -53,7 +53,7 @@ final class OrderMarks implements WatchedCommits.Watcher {
     }
 
     void await(PaidOrder order, String mark) {
-        Patiently.await(order.id() + " is " + mark, SignalCrashTest.PATIENCE, () -> has(order, mark));
+        Patiently.await(order.id() + " is " + mark, SignalCrashTest.MAX_WAIT, () -> has(order, mark));
     }
 
     private Path file(PaidOrder order, String mark) {

@@ -67,7 +67,7 @@ final class OrderWebhook implements AutoCloseable {
     /** Waits for all calls, and throws the first failure. */
     void awaitCalls() throws Exception {
         for (Future<?> call : calls) {
-            call.get(SignalCrashTest.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            call.get(SignalCrashTest.MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -95,7 +95,7 @@ final class OrderWebhook implements AutoCloseable {
             return racesWithCancel && cancel(order);
         });
         pause(racesWithCancel ? order.shift() : Duration.ZERO);
-        Patiently.await("a commit of " + payment, SignalCrashTest.PATIENCE, () -> send(order, payment));
+        Patiently.await("a commit of " + payment, SignalCrashTest.MAX_WAIT, () -> send(order, payment));
         cancellation.get();
     }
 
@@ -132,7 +132,7 @@ final class OrderWebhook implements AutoCloseable {
     }
 
     private SagaDetails await(PaidOrder order, Predicate<SagaDetails> condition) {
-        Patiently.await("the turn of " + order.id(), SignalCrashTest.PATIENCE, () -> condition.test(show(order)));
+        Patiently.await("the turn of " + order.id(), SignalCrashTest.MAX_WAIT, () -> condition.test(show(order)));
         return show(order);
     }
 

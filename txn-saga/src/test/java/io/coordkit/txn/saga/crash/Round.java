@@ -56,7 +56,7 @@ final class Round implements AutoCloseable {
         for (Transfer saga : sagas) {
             Patiently.await(
                     "the end of " + saga.id(),
-                    SagaCrashMatrixTest.PATIENCE,
+                    SagaCrashMatrixTest.MAX_WAIT,
                     () -> coordinator.points.passedBy(saga).contains("coordinator.forget.commit1.after"));
             Stream.concat(coordinator.points.passedBy(saga).stream(), participant.points.passedBy(saga).stream())
                     .distinct()
@@ -141,7 +141,7 @@ final class Round implements AutoCloseable {
 
     private static void await(String what, List<?> open, Runnable update) {
         try {
-            Patiently.await("all sagas " + what, SagaCrashMatrixTest.PATIENCE, () -> {
+            Patiently.await("all sagas " + what, SagaCrashMatrixTest.MAX_WAIT, () -> {
                 update.run();
                 return open.isEmpty();
             });

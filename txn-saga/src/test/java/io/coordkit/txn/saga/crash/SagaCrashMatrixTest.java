@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SagaCrashMatrixTest {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
     /** Each kind of step is compensated, is the pivot, and only goes forward, as far as it may. */
     private static final List<String> SHAPES = TestSize.everyNth(3, 0, List.of("LROL", "OLRR", "RCLO"));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class SignalCrashTest {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
     private static final int ROUNDS_WITH_KILLS = TestSize.of(1, 20);
 
@@ -102,7 +102,7 @@ class SignalCrashTest {
         int enough = marks.orders.size() - random.nextInt(6);
         try (ChildJvm sender = ChildJvm.start(OrderWebhook.class, folder.resolve("sender.out"), arguments);
                 ChildJvm engine = ChildJvm.start(OrderEngine.class, folder.resolve("engine.out"), arguments)) {
-            Patiently.await("the orders have stopped or ended", PATIENCE, () -> {
+            Patiently.await("the orders have stopped or ended", MAX_WAIT, () -> {
                 assertThat(List.of(sender, engine)).allMatch(ChildJvm::isAlive);
                 List<String> ended = ended(books);
                 long atRest = marks.orders.stream()
@@ -124,14 +124,14 @@ class SignalCrashTest {
 
     /** Two engines compete for the orders. */
     private static void finish(Books books, OrderMarks marks) throws Exception {
-        try (OrderEngine first = new OrderEngine(books.url(), marks, 10, PATIENCE);
-                OrderEngine second = new OrderEngine(books.url(), marks, 10, PATIENCE);
+        try (OrderEngine first = new OrderEngine(books.url(), marks, 10, MAX_WAIT);
+                OrderEngine second = new OrderEngine(books.url(), marks, 10, MAX_WAIT);
                 OrderWebhook webhook = new OrderWebhook(books.url(), marks)) {
             List<String> ids = marks.orders.stream().map(PaidOrder::id).toList();
             marks.orders.forEach(order -> (ids.indexOf(order.id()) % 2 == 0 ? first : second).start(order));
             webhook.awaitCalls();
             Patiently.await(
-                    "the end of all orders", PATIENCE, () -> ended(books).containsAll(ids));
+                    "the end of all orders", MAX_WAIT, () -> ended(books).containsAll(ids));
         }
     }
 

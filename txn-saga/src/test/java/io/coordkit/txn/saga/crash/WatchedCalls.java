@@ -70,7 +70,7 @@ final class WatchedCalls implements SagaEndpoint {
     @Override
     public void close() {
         threads.shutdown();
-        Patiently.await("the end of all calls", SagaCrashMatrixTest.PATIENCE, threads::isTerminated);
+        Patiently.await("the end of all calls", SagaCrashMatrixTest.MAX_WAIT, threads::isTerminated);
         target.close();
     }
 }

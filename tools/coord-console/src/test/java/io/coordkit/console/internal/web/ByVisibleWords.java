@@ -19,7 +19,7 @@ abstract class ByVisibleWords extends InBrowser {
 
     private void await(String what, BooleanSupplier condition) {
         try {
-            Patiently.await(what, Shop.PATIENCE, condition);
+            Patiently.await(what, Shop.MAX_WAIT, condition);
         } catch (TooLate e) {
             throw new TooLate("No " + what + " on this page: " + page(), e);
         }

@@ -41,7 +41,7 @@ class ConsolePageTest extends InBrowser {
     void operator_retriesAllThatWaitForOneParticipant_andReleasesALock() throws Exception {
         try (Shop shop = new Shop();
                 CoordConsole console = CoordConsole.startWithActions(shop.kit, 0)) {
-            Hold hold = shop.kit.locks().mutex("nightly-report").acquire(Shop.PATIENCE);
+            Hold hold = shop.kit.locks().mutex("nightly-report").acquire(Shop.MAX_WAIT);
             shop.order("order-4711", "inventory");
             shop.order("order-4712", "payment");
             shop.order("order-4715", "inventory");
@@ -67,7 +67,7 @@ class ConsolePageTest extends InBrowser {
             browser.await("#progress", "2 of 2 done");
             Patiently.await(
                     "the participant confirms",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> shop.kit.tcc().unfinished(10).stream()
                             .map(TxnStatus::gid)
                             .toList()
@@ -151,7 +151,7 @@ class ConsolePageTest extends InBrowser {
             close();
 
             browser.await(".part", "found at the provider");
-            assertThat(run.await(Shop.PATIENCE).state()).isEqualTo(SagaState.COMPLETED);
+            assertThat(run.await(Shop.MAX_WAIT).state()).isEqualTo(SagaState.COMPLETED);
             assertThat(run.result(charge)).hasValue(MARKUP);
         }
     }

@@ -122,7 +122,7 @@ final class Hotel implements AutoCloseable {
     void book() throws InterruptedException {
         kit.tcc()
                 .begin("booking-1")
-                .timeout(Shop.PATIENCE)
+                .timeout(Shop.MAX_WAIT)
                 .run(tx -> {
                     tx.enlist(POINTS, BOOKING);
                     return tx.enlist(ROOMS, BOOKING);
@@ -130,12 +130,12 @@ final class Hotel implements AutoCloseable {
                 .orElseThrow();
         Patiently.await(
                 "the coordinator gives up",
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> !kit.tcc().admin().needingAttention(1).isEmpty());
         // The coordinator marks the transaction without waiting for its other branch. State 2 means confirmed.
         Patiently.await(
                 "the confirm of the points",
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> read("SELECT COUNT(*) FROM coordkit_tcc_guard WHERE state = 2")
                         .equals("1"));
     }
@@ -143,7 +143,7 @@ final class Hotel implements AutoCloseable {
     /** Starts the saga {@code trip-1}, and waits until it needs attention. */
     SagaRun travel() throws InterruptedException {
         SagaRun run = kit.sagas().start(trip, "trip-1", BOOKING);
-        var unused = run.await(Shop.PATIENCE);
+        var unused = run.await(Shop.MAX_WAIT);
         return run;
     }
 
@@ -166,7 +166,7 @@ final class Hotel implements AutoCloseable {
         SagaRun run = kit.sagas().register(stay).start(stay, id, BOOKING);
         Patiently.await(
                 "the wait for the payment",
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> kit.sagas().admin().show(id).orElseThrow().waitsFor().isPresent());
         return run;
     }

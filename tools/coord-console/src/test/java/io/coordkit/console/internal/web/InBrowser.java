@@ -69,7 +69,7 @@ abstract class InBrowser {
 
     /** Clicks in one step inside the page, which may draw the element again at any moment. */
     void click(String selector, String words) {
-        Patiently.await("a click on '" + words + "' in " + selector, Shop.PATIENCE, () -> {
+        Patiently.await("a click on '" + words + "' in " + selector, Shop.MAX_WAIT, () -> {
             browser.await(selector, words);
             return browser.run("""
                     const found = [...document.querySelectorAll(arguments[0])]

@@ -49,7 +49,7 @@ record Nginx(Process process, int port) implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start();
         Nginx nginx = new Nginx(process, port);
-        Patiently.await("nginx listens", Shop.PATIENCE, () -> !process.isAlive() || nginx.listens());
+        Patiently.await("nginx listens", Shop.MAX_WAIT, () -> !process.isAlive() || nginx.listens());
         assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
         return nginx;
     }

@@ -97,7 +97,7 @@ class OverviewPageTest extends InBrowser {
                     .outbox()
                     .inTransaction(
                             connection -> shop.kit.outbox().send(connection, longName, "k".repeat(200), new byte[1]));
-            Hold hold = shop.kit.locks().mutex(longName).acquire(Shop.PATIENCE);
+            Hold hold = shop.kit.locks().mutex(longName).acquire(Shop.MAX_WAIT);
             for (Section section : sections) {
                 browser.run("location.hash = 'section=' + arguments[0]; return true", section.name());
                 browser.await("#view:has(.pages) h2", section.title());
@@ -150,7 +150,7 @@ class OverviewPageTest extends InBrowser {
             browser.await("#progress", "Done");
             Patiently.await(
                     "the delivery",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> shop.kit.outbox().admin().show(sms).isEmpty());
 
             browser.open("http://" + page);

@@ -56,7 +56,7 @@ class RoutineRepeatsTest {
             assertThat(admin.retry(id, 1)).isTrue();
             Patiently.await(
                     "the repeat",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> admin.show(id).orElseThrow().failures() == 2);
 
             assertThat(act(section, action, id, seen)).isEqualTo(expected);
@@ -76,7 +76,7 @@ class RoutineRepeatsTest {
             assertThat(admin.retry(id, 1)).isTrue();
             Patiently.await(
                     "the repeat",
-                    Shop.PATIENCE,
+                    Shop.MAX_WAIT,
                     () -> admin.show(id).orElseThrow().isBeingDelivered());
             assertThat(act(section, "retry", id, seen)).isEqualTo(Kind.DONE);
             if (succeeds) {
@@ -114,7 +114,7 @@ class RoutineRepeatsTest {
                 "coordkit.tcc.participants.bank", "app:both");
         try (Coordkit kit = Patiently.open(
                 () -> Coordkit.open(CoordkitConfig.fromMap(settings).withClients(Map.of("both", both))))) {
-            var unused = kit.tcc().begin("order").timeout(Shop.PATIENCE).run(tx -> {
+            var unused = kit.tcc().begin("order").timeout(Shop.MAX_WAIT).run(tx -> {
                 tx.enlist("stock", new byte[1]);
                 return tx.enlist("bank", new byte[1]);
             });
@@ -132,7 +132,7 @@ class RoutineRepeatsTest {
     private static void awaitNote(Coordkit kit, String words) {
         Patiently.await(
                 words,
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> kit.tcc().admin().needingAttention(1).stream()
                         .anyMatch(status -> status.note().contains(words)));
     }

@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** An application with all parts. Its participants, steps and destinations fail until they are repaired. */
 final class Shop implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     final Set<String> repaired = ConcurrentHashMap.newKeySet();
     final String database;
@@ -97,7 +97,7 @@ final class Shop implements AutoCloseable {
 
     /** Runs a transaction, and waits until it needs attention. */
     void order(String gid, String... participants) throws InterruptedException {
-        kit.tcc().begin(gid).timeout(PATIENCE).run(tx -> {
+        kit.tcc().begin(gid).timeout(MAX_WAIT).run(tx -> {
             tx.enlist("orders", new byte[24]);
             for (String participant : participants) {
                 tx.enlist(participant, new byte[40]);
@@ -106,7 +106,7 @@ final class Shop implements AutoCloseable {
         });
         Patiently.await(
                 "the coordinator gives up",
-                PATIENCE,
+                MAX_WAIT,
                 () -> kit.tcc().admin().needingAttention(100).stream()
                         .anyMatch(status -> status.gid().equals(gid)));
     }
@@ -116,7 +116,7 @@ final class Shop implements AutoCloseable {
         var unused = kit.sagas().start(checkout, id, step);
         Patiently.await(
                 "the saga stops",
-                PATIENCE,
+                MAX_WAIT,
                 () -> kit.sagas()
                         .admin()
                         .show(id)
@@ -130,7 +130,7 @@ final class Shop implements AutoCloseable {
                 .inTransaction(connection -> kit.outbox().send(connection, destination, key, key.getBytes(UTF_8)));
         Patiently.await(
                 "the delivery fails",
-                PATIENCE,
+                MAX_WAIT,
                 () -> kit.outbox()
                         .admin()
                         .show(id)

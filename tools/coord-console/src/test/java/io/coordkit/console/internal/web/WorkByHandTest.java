@@ -282,7 +282,7 @@ class WorkByHandTest extends ByVisibleWords {
                         .send(connection, "mail", "ada", bytes));
         Patiently.await(
                 "the failure",
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> hotel.kit
                         .outbox()
                         .admin()
@@ -310,13 +310,13 @@ class WorkByHandTest extends ByVisibleWords {
         Path file = folder.resolve(id + "-message.bin");
         Patiently.await(
                 "the download",
-                Shop.PATIENCE,
+                Shop.MAX_WAIT,
                 () -> Files.exists(file) && file.toFile().length() > 0);
         assertThat(file).hasBinaryContent(bytes);
 
         hotel.repair();
         hotel.kit.outbox().inTransaction(connection -> hotel.kit.outbox().send(connection, "mail", "ada", bytes));
-        hotel.kit.awaitIdle(Shop.PATIENCE);
+        hotel.kit.awaitIdle(Shop.MAX_WAIT);
         assertThat(hotel.read("SELECT COUNT(*) FROM mails")).isEqualTo("1");
     }
 
