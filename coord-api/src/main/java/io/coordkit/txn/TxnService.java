@@ -72,8 +72,8 @@ public interface TxnService extends AutoCloseable {
      * Returns why a transaction was aborted, as a code; empty if the transaction is not aborted. Changes nothing. If
      * this service aborted the transaction within the last minute, it usually answers without reading the log.
      *
-     * <p>The code is {@link AbortCode#OTHER} if the log does not contain the cause. Logs of Coordkit's first release do
-     * not contain causes.
+     * <p>The code is {@link AbortCode#OTHER} if the log does not contain the cause, for example because its table lacks
+     * the column {@code abort_code}.
      *
      * @throws TxnException if the log cannot be read
      */

@@ -70,7 +70,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     /**
      * The kind of this coordinator, such as {@code tcc}; see {@link io.coordkit.txn.spi.TxnFacts#kind}. The transaction
      * log stores the kind with each transaction. A coordinator only takes over transactions of its own kind.
-     * Transactions of the first release have no kind. They are taken over by any coordinator that can complete them.
+     * A transaction that was stored without a kind is taken over by any coordinator that can complete it.
      *
      * <p>By default, the kind is empty. Such a coordinator only takes over transactions without a kind.
      */

@@ -87,8 +87,8 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     }
 
     /**
-     * Opens the log in a database. Connects at once and creates the tables if they do not exist. If the first release
-     * created the table on MySQL or MariaDB, adds the missing columns; see {@code docs/production/upgrades.md}.
+     * Opens the log in a database. Connects at once and creates the tables if they do not exist. Adds the columns that an
+     * existing table lacks, if it can; see {@code docs/production/tables.md}.
      *
      * @param dataSource preferably a pool, because each call takes a connection and returns it. A coordinator uses up
      *     to 32 connections at the same time, half of them for applications' local work. If the data source is a

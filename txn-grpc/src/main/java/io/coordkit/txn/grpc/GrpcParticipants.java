@@ -15,7 +15,7 @@ import java.util.Map;
  * the call times out, or a proxy answers with a status of its own, there is no reply. The coordinator then repeats the
  * call.
  *
- * <p>A try whose result is needed has a gRPC method of its own, {@code TryForResult}. A server of an earlier release
+ * <p>A try whose result is needed has a gRPC method of its own, {@code TryForResult}. A server without this method
  * answers it with the status UNIMPLEMENTED, and runs no try. For this method only, that status counts as a refusal.
  *
  * <p>The gid, the branch, the epoch, the deadline and the coordinator are in the metadata of each call. Interceptors

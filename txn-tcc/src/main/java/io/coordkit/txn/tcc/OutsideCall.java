@@ -37,8 +37,8 @@ public final class OutsideCall {
      * a cancel gets a new key if it is sent after an operator has settled the branch.
      *
      * <p>Two applications whose logs have no name could compute equal keys. So their keys also depend on a random
-     * value, the salt, which is stored beside the participant's table. Tables that Coordkit's first four releases
-     * created have no salt; see {@code docs/production/service-names.md}.
+     * value, the salt, which is stored beside the participant's table. A table without the column {@code origin_mark}
+     * has no salt; see {@code docs/production/upgrades.md}.
      */
     public String key() {
         return key(scope, BranchKey.of(call), operation, generation);
