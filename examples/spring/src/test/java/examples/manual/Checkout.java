@@ -20,7 +20,11 @@ class Checkout {
         this.stock = participants.type("stock", Stock.Line.class, Long.class);
     }
 
-    long buy(Stock.Line line) throws InterruptedException {
-        return tcc.begin("order-" + ids.next()).run(tx -> tx.call(stock, line)).orElseThrow();
+    long newOrder() {
+        return ids.next();
+    }
+
+    long buy(long order, Stock.Line line) throws InterruptedException {
+        return tcc.begin("shop-order-" + order).run(tx -> tx.call(stock, line)).orElseThrow();
     }
 }

@@ -46,8 +46,11 @@ class ManualBeansTest extends SpringTestExample {
 
     @Test
     void aPurchase_isConfirmedOrRefused(@Autowired Checkout checkout) throws InterruptedException {
-        assertThat(checkout.buy(new Stock.Line("teapot", 2))).isEqualTo(1900);
-        assertThatThrownBy(() -> checkout.buy(new Stock.Line("teapot", 2))).isInstanceOf(TxnAbortedException.class);
+        Stock.Line teapots = new Stock.Line("teapot", 2);
+        long order = checkout.newOrder();
+        assertThat(checkout.buy(order, teapots)).isEqualTo(1900);
+        assertThat(checkout.buy(order, teapots)).as("the repeated order").isEqualTo(1900);
+        assertThatThrownBy(() -> checkout.buy(checkout.newOrder(), teapots)).isInstanceOf(TxnAbortedException.class);
         kit.awaitIdle(Duration.ofMinutes(1));
 
         assertThat(numbers("SELECT sold FROM products WHERE sku = 'teapot'")).containsExactly(2L);

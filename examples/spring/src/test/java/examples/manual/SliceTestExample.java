@@ -43,7 +43,7 @@ class SliceTestExample {
         TestTransaction.flagForCommit();
         TestTransaction.end();
 
-        assertThat(checkout.buy(new Stock.Line("cup", 2))).isEqualTo(900);
+        assertThat(checkout.buy(checkout.newOrder(), new Stock.Line("cup", 2))).isEqualTo(900);
         orders.place("order-18", "customer-1");
         kit.awaitIdle(Duration.ofMinutes(1));
 
