@@ -38,6 +38,10 @@ public interface Outbox extends MessageWriter, AutoCloseable {
      * begins at once. If the work throws an exception, the transaction is rolled back. After a deadlock or a
      * serialization failure, the work runs again.
      *
+     * <p>If a JPA transaction manager uses its own connection, a statement of JPA can end the transaction early on
+     * MySQL and MariaDB. This method then fails. But it cannot notice that early end if the work has run DDL or called
+     * a stored procedure on the connection that it gets.
+     *
      * @param work cannot commit or roll back. Each of its statements has a time limit, by default one minute. It may
      *     return null
      * @throws SQLException if the work or the database fails. After a lost connection, the commit may have succeeded

@@ -19,6 +19,9 @@ import java.sql.SQLException;
  * <p>A statement is cancelled if it takes one minute. If the log's data source has a time limit of its own,
  * that limit applies instead. On MySQL, this is {@code socketTimeout} in the URL.
  *
+ * <p>An interrupt of the caller's thread can end the work while it waits for a connection. On a virtual thread, it can
+ * also end a statement.
+ *
  * @param <T> what the transaction's body returned
  */
 @FunctionalInterface

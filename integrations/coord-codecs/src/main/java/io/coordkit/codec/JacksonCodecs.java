@@ -34,6 +34,9 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is refused. Jackson examines a
  * subtype only when it first reads one, so a refused subtype causes an {@code IOException} at that time.
+ *
+ * <p>A field or getter whose {@code @JsonIgnoreProperties} names properties is not checked for lost data. If your own
+ * codec wraps one of these codecs, the receiver does not refuse numbers that it must round.
  */
 public final class JacksonCodecs {
     private JacksonCodecs() {}

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Looks for the two traces of a renamed property: data that the reader has ignored, and a 0 or false that nobody has
  * sent. It compares the given JSON with what the codec writes for the object that it has read from it. Both are trees of
  * maps and lists. Not thread-safe.
+ *
+ * <p>It misses a property whose default is not 0 or false, and one that the mapper leaves out when it is 0.
  */
 final class RenamedProperties {
     private final Set<String> aliases;

@@ -17,6 +17,10 @@ import javax.sql.DataSource;
  * for a {@link io.coordkit.txn.LocalWork} and its decision. {@code outbox.send}, {@code inbox.once} and
  * {@code sagas.startInTransaction} join the caller's transaction. Coordkit's other statements never join it. The limits
  * are in {@code docs/reference/your-code.md}. Stateless.
+ *
+ * <p>Hibernate flushes in an interposed synchronization. Coordkit's checks and time limits cover such listeners only if
+ * the manager is Narayana, and nothing wraps its transactions. With any other manager, call {@code flush()} at the end
+ * of your code, and catch no SQL errors in such listeners.
  */
 public final class Jta {
     private Jta() {}

@@ -28,6 +28,9 @@ import org.apache.kafka.clients.producer.Producer;
  * 3,000 records wait in the producer, only one record at a time is sent there. The others fail at once, and are
  * repeated later. Messages for healthy partitions can wait until that first timeout if a topic is missing or the buffer
  * is full, and for a few seconds if thousands of keys wait.
+ *
+ * <p>If you pass your own producer, a wrong serializer is refused only if the settings that you pass name it, and the
+ * producer is not wrapped. Otherwise it causes a warning.
  */
 public final class KafkaMessages {
     private KafkaMessages() {}

@@ -13,6 +13,8 @@ import java.util.Set;
  * The processes that have closed as planned while they repeated a confirm or cancel. That call locks the row of its
  * branch, so the process cannot remove itself from {@link BranchNotes#runners}. The next repeat does that for it.
  *
+ * <p>If the table is missing, a confirm or cancel that still runs at a shutdown counts as a crash of its process.
+ *
  * @param found may be unusable, because it comes from a later script. Then no process counts as closed
  */
 record ClosedProcesses(TableState found) {

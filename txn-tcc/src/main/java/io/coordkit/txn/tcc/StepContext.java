@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
  * The context of one step of a participant: a try, a confirm or a cancel. It gives the step's code access to the local
  * database transaction, the locks and the coordinator's call. Use it only on the step's thread, and not after the step
  * has returned.
+ *
+ * <p>Actions that you register with Jdbi's {@code afterCommit} or {@code afterRollback} run after the transaction, and
+ * before the participant sends its reply. They cannot use the step's handle. They do not run if the process dies first,
+ * or if the result of the commit is unknown. If one action throws, the exception is logged, and the remaining actions
+ * do not run.
  */
 public final class StepContext {
     private final BranchCall call;

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Prevents code that works on a borrowed connection from ending its transaction. Refuses statements that certainly end
  * the transaction. After statements that may end it, checks whether the transaction is still open. As thread-safe as
  * the connection.
+ *
+ * <p>On H2, a Java function that a query calls can commit without being detected.
  */
 public final class CommitBlocker {
     /** The SQL state of an attempt to end a transaction where that is not allowed. */

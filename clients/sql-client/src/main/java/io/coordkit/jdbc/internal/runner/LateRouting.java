@@ -19,6 +19,9 @@ import javax.sql.DataSource;
  * Refuses a statement for which the application's code has chosen another database, as a routing aspect does. The
  * transaction has its connection by then, so the statement would run in the wrong database. A route to a replica is
  * harmless. The check takes a round trip only for a pool that it has not accepted before. Thread-safe.
+ *
+ * <p>Every read-only database counts as a replica. For a read, so does a database with the same name as the primary.
+ * The check works only if the routing data source reveals the pool that it has chosen.
  */
 final class LateRouting {
     private static final String REFUSAL =

@@ -20,6 +20,9 @@ import org.springframework.orm.jpa.EntityManagerHolder;
  * caller's copy and then fail, that flush would store the change. So both kinds of copies are read again afterwards.
  *
  * <p>Needs Hibernate and {@code spring-orm}. Not thread-safe.
+ *
+ * <p>A copy with unsaved changes of the caller stays as it is. A {@code Set} of embeddables without {@code equals}
+ * always counts as changed.
  */
 public final class CallerEntities {
     private static final Logger log = LoggerFactory.getLogger(CallerEntities.class);
