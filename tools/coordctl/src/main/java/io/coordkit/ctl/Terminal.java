@@ -83,7 +83,8 @@ final class Terminal {
 
     /**
      * Replaces control characters and invisible ones, such as the marks of the writing direction, by escapes. These
-     * escapes are also valid in the strings of JSON.
+     * escapes are also valid in the strings of JSON. A name that is printed as {@code two\nlines} can be passed to a
+     * command in bash or zsh as {@code $'two\nlines'}.
      */
     static String escape(String text) {
         StringBuilder escaped = new StringBuilder(text.length());
