@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the sequence of a column from PostgreSQL's catalog. Source: "pg_sequence" and "pg_depend" in its manual. */
+/**
+ * Reads the sequence of a column from PostgreSQL's catalog. Sequences number messages and some ids, so they must always
+ * rise. A sequence is refused if it descends, cycles, has a {@code CACHE} above 1 or is {@code UNLOGGED}. Source:
+ * "pg_sequence" and "pg_depend" in PostgreSQL's manual.
+ */
 final class PostgreSqlSequences {
     /** Finds the sequence of an identity column, or the one that the column's default calls. */
     private static final String FIND = "SELECT format('%I.%I', n.nspname, s.relname) AS name,"

@@ -52,6 +52,9 @@ import java.util.function.Supplier;
  * lost. The log also keeps all its transactions in memory until their retention is over. This takes about 500 bytes for
  * each transaction, plus its payloads.
  *
+ * <p>One kind of damage is not detected. If the process crashes, and the disk also damages the very last write, that
+ * write looks as if it was interrupted, and is ignored. If the log was closed normally, such damage is detected.
+ *
  * <p>Leases are only kept in memory. When the log is opened, no earlier coordinator has a lease. Thread-safe.
  */
 public final class FileTxnLog implements TxnLog {

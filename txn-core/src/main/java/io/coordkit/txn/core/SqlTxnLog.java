@@ -64,6 +64,10 @@ import org.slf4j.LoggerFactory;
  * outcome. If the database does not answer a statement within one minute, the call fails. A limit that the data source
  * sets itself has priority.
  *
+ * <p>H2 writes about 20 KB for each decision, and reuses that space only after 45 s. So its file grows under load, and
+ * shrinks only when the database is closed. {@code RETENTION_TIME} in the URL shortens the 45 s, in milliseconds. But a
+ * power failure may then leave the file unreadable.
+ *
  * <p>If the database's encoding lacks a character of an abort's reason, that reason is stored with {@code ?} in place
  * of each character outside ASCII.
  *
