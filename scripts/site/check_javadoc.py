@@ -1,4 +1,7 @@
-"""Fails if the result of make javadoc lacks a public type, unless LEFT_OUT gives the reason or the type is deprecated."""
+"""Fails if the result of make javadoc lacks a public type, unless LEFT_OUT gives the reason.
+
+A deprecated type is left out too. It has a successor, or is public by accident.
+"""
 
 import re
 import sys
@@ -20,7 +23,7 @@ LEFT_OUT = {
     "/LettuceProvider.java": "Only the ServiceLoader calls it, and the javadoc of JDK 17 crashes on it",
 }
 
-# The formatter indents nested types, so these find only a file's own type. Deprecated types are public by accident.
+# The formatter indents nested types, so these find only a file's own type.
 PUBLIC = re.compile(r"^public ", re.MULTILINE)
 DEPRECATED = re.compile(r"^@Deprecated\b", re.MULTILINE)
 

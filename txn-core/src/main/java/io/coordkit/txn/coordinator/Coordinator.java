@@ -32,7 +32,12 @@ public final class Coordinator implements AutoCloseable {
         this.engine = engine;
     }
 
-    /** Runs transactions like {@link Coordinator#run}, together with local work. */
+    /**
+     * Runs transactions like {@link Coordinator#run}, together with local work.
+     *
+     * @deprecated Only {@link Coordinator} uses this interface.
+     */
+    @Deprecated(since = "0.1.0")
     @FunctionalInterface
     public interface Runner<T> {
         Outcome<T> run(String gid, Start start, List<TxnBranch> branches, T value) throws InterruptedException;
