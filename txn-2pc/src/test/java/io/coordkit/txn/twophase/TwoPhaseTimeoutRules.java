@@ -104,8 +104,8 @@ abstract class TwoPhaseTimeoutRules extends TwoPhaseStartRules {
                         .awaitPhase2(MAX_WAIT)
                         .run(tx -> {
                             insert(tx, "orders", "first");
-                            Thread other = new Thread(
-                                    () -> second.completeAsync(() -> runWithShortTimeout(coordinator, wanted), Runnable::run));
+                            Thread other = new Thread(() -> second.completeAsync(
+                                    () -> runWithShortTimeout(coordinator, wanted), Runnable::run));
                             other.start();
                             await("it is wanted", () -> wanted.getCount() == 0);
                             LockSupport.parkNanos(SECOND.multipliedBy(3).toNanos());
