@@ -18,7 +18,11 @@ public final class Remedy {
 
     private Remedy() {}
 
-    /** @param part the part of the settings that has the remote participants, such as {@code tcc} */
+    /**
+     * Returns the remedy for a participant of transactions.
+     *
+     * @param part the coordinator's name in the settings, such as {@code tcc}
+     */
     public static String addParticipant(String part, String name) {
         return "Add it with Coordkit.on(...).participant(...). In Spring, define a bean with @Participant, or set coordkit."
                 + part + ".participants." + name + " to the URL of its service";
